@@ -57,7 +57,10 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
             Path file, NodeContext context, TombstoneCollector tombstones, Listener listener) {
         SnapshotDatabase copy;
         try {
-            copy = SnapshotDatabase.open(file, context.self(), context.schema().get());
+            copy = SnapshotDatabase.open(
+                    file,
+                    context.self(),
+                    Objects.requireNonNull(context.schema().get()));
         } catch (SQLException e) {
             return CompletableFuture.failedFuture(e);
         }

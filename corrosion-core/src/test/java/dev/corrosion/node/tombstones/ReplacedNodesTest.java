@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
@@ -178,7 +179,7 @@ class ReplacedNodesTest {
                 ? Map.of()
                 : written.changes().stream().collect(Collectors.groupingBy(change -> key(change.pk())));
         for (ActorId actor : actors) {
-            List<Change> own = byKey.get(key(PackedKey.pack(List.of(actor.toString()))));
+            List<Change> own = Objects.requireNonNull(byKey.get(key(PackedKey.pack(List.of(actor.toString())))));
             versions.add(new Version(
                     actor,
                     number,
