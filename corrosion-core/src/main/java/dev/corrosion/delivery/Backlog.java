@@ -166,7 +166,7 @@ final class Backlog {
      * then its mark is the one that holds.
      */
     void saved(Predicate<String> unsaved, long now) {
-        Map<String, Long> marks = Map.copyOf(late);
+        Map<String, Long> marks = new LinkedHashMap<>(late);
         late.clear();
         marks(false, marks, unsaved, now);
     }

@@ -1,8 +1,10 @@
 package dev.corrosion.ledger;
 
 import dev.corrosion.ActorId;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Entries that leave a {@link Horizon} with a new generation.
@@ -16,7 +18,7 @@ public record ExpiredEntries(Map<ActorId, Long> collected, Set<ActorId> gone) {
 
     public ExpiredEntries {
         collected = Heads.copyOf(collected);
-        gone = Set.copyOf(gone);
+        gone = Collections.unmodifiableSet(new TreeSet<>(gone));
     }
 
     public boolean isEmpty() {

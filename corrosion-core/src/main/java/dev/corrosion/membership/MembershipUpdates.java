@@ -5,6 +5,7 @@ import dev.corrosion.Member;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.Rumor;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -162,7 +163,7 @@ final class MembershipUpdates {
 
     /** Replaces the set of banned members. They are removed, and updates about them are ignored. */
     void ban(Set<ActorId> ids, long now) {
-        banned = Set.copyOf(ids);
+        banned = new TreeSet<>(ids);
         for (ActorId id : banned) {
             MemberRecord member = members.get(id);
             if (member != null) {

@@ -26,7 +26,9 @@ import dev.corrosion.subscription.journal.JournalQueue;
 import dev.corrosion.subscription.journal.JournalSettings;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,7 +80,7 @@ public final class Subscriptions implements AutoCloseable {
     private final KeptChanges kept;
     private final JournalHolder journals;
     private final Map<QueryIdentity, SharedQuery> queries = new ConcurrentHashMap<>();
-    private final Set<Subscriber> all = ConcurrentHashMap.newKeySet();
+    private final Set<Subscriber> all = Collections.synchronizedSet(new LinkedHashSet<>());
     /** Completes the streams of table updates. */
     private final Sinks.Empty<Void> closing = Sinks.empty();
 
@@ -269,7 +271,7 @@ public final class Subscriptions implements AutoCloseable {
     public void close() {
         closed = true;
         closing.tryEmitEmpty();
-        all.forEach(Subscriber::completed);
+        List.copyOf(all).forEach(Subscriber::completed);
         executors.forEach(ExecutorService::shutdown);
         for (ExecutorService executor : executors) {
             try {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ final class TableUpdates {
 
     /** Any thread. */
     void add(String table, Consumer<TableUpdate> listener) {
-        listeners.computeIfAbsent(table, name -> ConcurrentHashMap.newKeySet()).add(listener);
+        listeners.computeIfAbsent(table, name -> new CopyOnWriteArraySet<>()).add(listener);
     }
 
     /** Any thread. */

@@ -9,8 +9,8 @@ import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.delivery.RowDelivery;
 import dev.corrosion.delivery.SharedDelivery;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -47,7 +47,7 @@ final class SharedWork implements Invariant {
     private final World world;
     private final Random random;
     private final Bug bug;
-    private final Map<NodeRun, SharedDelivery> instances = new HashMap<>();
+    private final Map<NodeRun, SharedDelivery> instances = new LinkedHashMap<>();
     private final Map<String, Integer> calls = new TreeMap<>();
     private final Set<String> shipped = new HashSet<>();
     private boolean writing;

@@ -30,7 +30,6 @@ import dev.corrosion.transport.Peer;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +86,7 @@ public final class SyncServer implements AutoCloseable {
     private final RateLimiter pace;
 
     /** Guarded by this, like {@link #waiting}. */
-    private final Set<StreamedResponse> sessions = new HashSet<>();
+    private final Set<StreamedResponse> sessions = new LinkedHashSet<>();
 
     private final Deque<Supplier<StreamedResponse>> waiting = new ArrayDeque<>();
 
