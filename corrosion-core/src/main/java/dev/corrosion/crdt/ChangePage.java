@@ -9,8 +9,13 @@ import java.util.List;
  * @param last whether nothing follows
  * @param complete false if the version has records, on any page, of tables or columns that were not given: then the
  *     changes are not the whole version, and an empty page does not mean that the version is empty
+ * @param fillsCells whether an update wrote a cell for the first time; meaningful for the author only
  */
-public record ChangePage(List<Change> changes, boolean last, boolean complete) {
+public record ChangePage(List<Change> changes, boolean last, boolean complete, boolean fillsCells) {
+
+    public ChangePage(List<Change> changes, boolean last, boolean complete) {
+        this(changes, last, complete, false);
+    }
 
     public ChangePage {
         changes = List.copyOf(changes);

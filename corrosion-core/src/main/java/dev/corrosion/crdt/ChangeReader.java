@@ -79,7 +79,7 @@ public final class ChangeReader implements AutoCloseable {
             }
             changes.add(change);
         }
-        return new ChangePage(changes, true, complete);
+        return new ChangePage(changes, true, complete, cursor.fillsCells());
     }
 
     /**

@@ -148,6 +148,30 @@ final class DeferredChanges {
         return changes;
     }
 
+    /** Returns the stored changes of one row. */
+    static List<Change> ofRow(PreparedStatements statements, String table, byte[] key) throws SQLException {
+        PreparedStatement select = statements.get("SELECT " + COLUMNS + ", (SELECT a.actor FROM __corrosion_actor a"
+                + " WHERE a.id = p.actor) FROM " + TABLE + " p WHERE tbl = ? AND pk = ? ORDER BY cid");
+        select.setString(1, table);
+        select.setBytes(2, key);
+        List<Change> changes = new ArrayList<>();
+        try (ResultSet row = select.executeQuery()) {
+            while (row.next()) {
+                changes.add(read(row));
+            }
+        }
+        return changes;
+    }
+
+    /** Returns whether changes of this table are stored. */
+    static boolean exist(PreparedStatements statements, String table) throws SQLException {
+        PreparedStatement select = statements.get("SELECT 1 FROM " + TABLE + " WHERE tbl = ? LIMIT 1");
+        select.setString(1, table);
+        try (ResultSet row = select.executeQuery()) {
+            return row.next();
+        }
+    }
+
     static void remove(PreparedStatements statements, Change change) throws SQLException {
         PreparedStatement delete = statements.get("DELETE FROM " + TABLE + " WHERE tbl = ? AND pk = ? AND cid = ?");
         delete.setString(1, change.table());

@@ -44,6 +44,7 @@ final class InternalTables {
             for (String sql : CREATE) {
                 statement.execute(sql);
             }
+            statement.execute(IncompleteRows.CREATE);
             for (String sql : DeferredChanges.create()) {
                 statement.execute(sql);
             }

@@ -500,6 +500,11 @@ public final class Replica implements ConnectionSetup {
         finishSchema(connection);
     }
 
+    /** Forgets the cached numbers of actors, after the caller has rolled back to a savepoint of its own. */
+    public void mergeUndone() {
+        actors().forget();
+    }
+
     /** Returns the tombstones of this database, for the writer thread inside a transaction. */
     public Tombstones tombstones(Connection connection) {
         return new Tombstones(
@@ -509,6 +514,11 @@ public final class Replica implements ConnectionSetup {
                 actors(),
                 identity().number(),
                 this::noteVersion);
+    }
+
+    /** Returns the rows that are not whole yet, for one transaction of the writer thread. */
+    public IncompleteRows incompleteRows(Connection connection) throws SQLException {
+        return new IncompleteRows(statements(connection), catalog, actors());
     }
 
     /** Returns the prepared statements of the writer connection, for the writer thread. */

@@ -21,6 +21,7 @@ final class VersionCursor implements AutoCloseable {
     private final List<Source> all = new ArrayList<>();
     private final PriorityQueue<Source> sources = new PriorityQueue<>(Comparator.comparingLong(Source::lowest));
     private final PriorityQueue<Change> pending = new PriorityQueue<>(Comparator.comparingLong(Change::seq));
+    private boolean fillsCells;
 
     VersionCursor(Collection<TableChanges> tables, ActorId site, long actor, long version, long fromSeq)
             throws SQLException {
@@ -73,6 +74,7 @@ final class VersionCursor implements AutoCloseable {
                 @Override
                 List<Change> changes() throws SQLException {
                     Change change = table.ofCell(rows, site, version);
+                    fillsCells |= change != null && !change.isSentinel() && change.colVersion() == 1;
                     return change == null ? List.of() : List.of(change);
                 }
             });
@@ -111,6 +113,11 @@ final class VersionCursor implements AutoCloseable {
         if (source.advance()) {
             sources.add(source);
         }
+    }
+
+    /** Returns whether a cell read so far was written for the first time, and not together with its row. */
+    boolean fillsCells() {
+        return fillsCells;
     }
 
     /** Returns the next change, or null at the end. */

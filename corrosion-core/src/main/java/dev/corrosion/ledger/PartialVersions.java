@@ -1,6 +1,7 @@
 package dev.corrosion.ledger;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -59,6 +60,14 @@ public final class PartialVersions {
             insert.setLong(6, receivedAt);
             insert.setBytes(7, part);
             insert.executeUpdate();
+        }
+    }
+
+    /** Returns whether any parts are stored. */
+    public static boolean exist(PreparedStatements statements) throws SQLException {
+        try (ResultSet row =
+                statements.get("SELECT 1 FROM __corrosion_partial LIMIT 1").executeQuery()) {
+            return row.next();
         }
     }
 

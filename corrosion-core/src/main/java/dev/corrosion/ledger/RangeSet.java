@@ -122,15 +122,15 @@ public final class RangeSet {
         return intersect(other.complement(ranges.get(ranges.size() - 1).last()));
     }
 
-    /** Returns the highest versions of this set, up to this many. */
-    public RangeSet newest(long versions) {
+    /** Returns the lowest versions of this set, up to this many. */
+    public RangeSet oldest(long versions) {
         List<VersionRange> result = new ArrayList<>();
         long wanted = versions;
-        for (int i = ranges.size() - 1; i >= 0 && wanted > 0; i--) {
+        for (int i = 0; i < ranges.size() && wanted > 0; i++) {
             VersionRange range = ranges.get(i);
-            long first = Math.max(range.first(), range.last() - wanted + 1);
-            result.add(new VersionRange(first, range.last()));
-            wanted -= range.last() - first + 1;
+            long taken = Math.min(wanted, range.size());
+            result.add(new VersionRange(range.first(), range.first() + taken - 1));
+            wanted -= taken;
         }
         return of(result);
     }

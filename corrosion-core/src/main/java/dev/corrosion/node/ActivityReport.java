@@ -55,7 +55,8 @@ final class ActivityReport {
                 new Queue("applied", load.appliedWaiting(), 0, 0, 0),
                 new Queue("maintenance", load.maintenanceWaiting(), load.maxMaintenanceWaiting(), 0, 0),
                 new Queue("subscriptions", subscriptions.commits(), subscriptions.maxCommits(), 0, 0),
-                new Queue("journal", 0, 0, subscriptions.journalWaiting(), subscriptions.maxJournalWaiting()));
+                new Queue("journal", 0, 0, subscriptions.journalWaiting(), subscriptions.maxJournalWaiting()),
+                parts.replication().applier().holdBack().load());
     }
 
     private static Map<ActorId, NodeActivity.Link> links(NodeParts parts) {

@@ -80,6 +80,11 @@ final class NodeGauges {
                 .sum();
         all.add(gauge("corrosion.versions.missing", "", "Versions known to exist that are missing here", missing));
         all.add(gauge(
+                "corrosion.rows.incomplete",
+                "",
+                "Rows that are not visible because some of their values are missing",
+                parts.replication().applier().holdBack().incompleteRows()));
+        all.add(gauge(
                 "corrosion.db.size",
                 BYTES,
                 "The database file with its write-ahead log",

@@ -94,6 +94,7 @@ final class StatusReport {
         warnings.addAll(parts.context().database().read(Replica::deferredChanges));
         warnings.addAll(parts.verifier().warnings());
         warnings.addAll(parts.stalls().stalled());
+        warnings.addAll(parts.replication().applier().holdBack().warnings());
         warnings.addAll(parts.membership().connectivity().warnings());
         warnings.addAll(parts.security().warnings(now));
         warnings.addAll(parts.backups().warnings());

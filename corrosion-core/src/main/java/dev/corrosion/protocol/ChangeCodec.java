@@ -2,6 +2,7 @@ package dev.corrosion.protocol;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.feature.Feature;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,6 +52,9 @@ final class ChangeCodec {
                 write(out, change, words);
             }
         }
+        if (parts.stream().anyMatch(VersionPart::fillsCells)) {
+            out.field(Feature.WHOLE_ROWS, field -> parts.forEach(part -> field.bool(part.fillsCells())));
+        }
     }
 
     static List<VersionPart> read(ByteReader in) {
@@ -61,13 +65,14 @@ final class ChangeCodec {
         }
         int partCount = in.count(MIN_PART_BYTES);
         List<VersionPart> parts = new ArrayList<>(partCount);
+        ByteReader fillsCells = in.field(Feature.WHOLE_ROWS);
         for (int i = 0; i < partCount; i++) {
-            parts.add(readPart(in, words));
+            parts.add(readPart(in, words, fillsCells != null && fillsCells.bool()));
         }
         return parts;
     }
 
-    private static VersionPart readPart(ByteReader in, List<String> words) {
+    private static VersionPart readPart(ByteReader in, List<String> words, boolean fillsCells) {
         ActorId actor = in.actor();
         long version = in.number();
         long fromSeq = in.number();
@@ -78,7 +83,7 @@ final class ChangeCodec {
         for (int i = 0; i < count; i++) {
             changes.add(readChange(in, words, actor, version));
         }
-        return new VersionPart(actor, version, fromSeq, toSeq, last, changes);
+        return new VersionPart(actor, version, fromSeq, toSeq, last, changes, fillsCells);
     }
 
     private static void write(ByteWriter out, Change change, Map<String, Integer> words) {

@@ -16,6 +16,8 @@ enum MessageType {
     WANT(9),
     AWAIT_VERSION(20),
     VERSION_HELD(21),
+    ROWS_INCOMPLETE(22, Feature.WHOLE_ROWS),
+    ROWS_CONFIRMED(23, Feature.WHOLE_ROWS),
     SYNC_DIGEST(30),
     SYNC_EQUAL(31),
     SYNC_BUCKETS(32),

@@ -26,8 +26,13 @@ final class SyncCodec {
             out.type(MessageType.SYNC_DIGEST);
             writeFingerprint(out, digest.holds());
             writeFingerprint(out, digest.horizon());
-        } else if (message instanceof SyncEqual) {
+        } else if (message instanceof SyncEqual equal) {
             out.type(MessageType.SYNC_EQUAL);
+            writeConsistent(out, equal.consistent());
+        } else if (message instanceof RowsIncomplete question) {
+            RowsCodec.write(out, question);
+        } else if (message instanceof RowsConfirmed answer) {
+            RowsCodec.write(out, answer);
         } else if (message instanceof SyncBuckets buckets) {
             out.type(MessageType.SYNC_BUCKETS);
             out.varint(buckets.sums().size());
@@ -51,6 +56,7 @@ final class SyncCodec {
                     writeVersions(field, epoch.passed());
                 });
             }
+            writeConsistent(out, holds.consistent());
         } else if (message instanceof SyncFetch fetch) {
             out.type(MessageType.SYNC_FETCH);
             out.varint(fetch.wanted().size());
@@ -88,11 +94,13 @@ final class SyncCodec {
     static SyncMessage read(MessageType type, ByteReader in) {
         return switch (type) {
             case SYNC_DIGEST -> new SyncDigest(readFingerprint(in), readFingerprint(in));
-            case SYNC_EQUAL -> new SyncEqual();
+            case SYNC_EQUAL -> new SyncEqual(readConsistent(in));
+            case ROWS_INCOMPLETE -> RowsCodec.readQuestion(in);
+            case ROWS_CONFIRMED -> RowsCodec.readAnswer(in);
             case SYNC_BUCKETS -> new SyncBuckets(readSums(in), readFingerprint(in));
             case SYNC_REQUEST -> readRequest(in);
             case HORIZON_MISMATCH -> new HorizonMismatch(readHorizon(in), in.bool());
-            case SYNC_HOLDS -> new SyncHolds(readHolds(in), in.number(), readEpoch(in));
+            case SYNC_HOLDS -> new SyncHolds(readHolds(in), in.number(), readEpoch(in), readConsistent(in));
             case SYNC_FETCH -> new SyncFetch(readWanted(in), readFingerprint(in));
             case SNAPSHOT_REQUEST -> new SnapshotRequest(in.text(), in.number());
             case SNAPSHOT_PENDING -> new SnapshotPending();
@@ -100,6 +108,17 @@ final class SyncCodec {
             case SNAPSHOT_CHUNK -> new SnapshotChunk((int) Math.min(Integer.MAX_VALUE, in.number()), in.blob());
             default -> VerifyCodec.read(type, in);
         };
+    }
+
+    private static void writeConsistent(ByteWriter out, boolean consistent) {
+        if (!consistent) {
+            out.field(Feature.WHOLE_ROWS, field -> field.bool(false));
+        }
+    }
+
+    private static boolean readConsistent(ByteReader in) {
+        ByteReader field = in.field(Feature.WHOLE_ROWS);
+        return field == null || field.bool();
     }
 
     private static void writeRequest(ByteWriter out, SyncRequest request) {

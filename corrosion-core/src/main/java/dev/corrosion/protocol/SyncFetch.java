@@ -6,8 +6,8 @@ import dev.corrosion.ledger.RangeSet;
 import java.util.List;
 
 /**
- * Request for versions. Answered by {@link Changes} and {@link EmptyVersions} in the requested order, the newest range
- * of an actor first. The answer may end early; the requester then asks again.
+ * Request for versions. Answered by {@link Changes} and {@link EmptyVersions} in the requested order.
+ * The answer may end early; the requester then asks again.
  *
  * @param wanted versions that the sender is missing
  * @param horizon fingerprint of the sender's horizon

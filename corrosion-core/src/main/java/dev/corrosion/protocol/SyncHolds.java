@@ -14,14 +14,22 @@ import org.jspecify.annotations.Nullable;
  * @param holds applied versions by actor
  * @param databaseBytes size of the sender's database, which is the cost of a snapshot
  * @param epoch the sender's epoch of tombstone collection, which a new node continues; null for others
+ * @param consistent false if the sender has applied versions without others that they depend on, so that rows in
+ *     them may lack values
  */
 public record SyncHolds(
         Map<ActorId, ActorVersions> holds,
         long databaseBytes,
-        @Nullable Epoch epoch) implements SyncMessage {
+        @Nullable Epoch epoch,
+        boolean consistent) implements SyncMessage {
 
     public SyncHolds {
         holds = Collections.unmodifiableMap(new TreeMap<>(holds));
+    }
+
+    /** Creates the answer of a consistent node. */
+    public SyncHolds(Map<ActorId, ActorVersions> holds, long databaseBytes, @Nullable Epoch epoch) {
+        this(holds, databaseBytes, epoch, true);
     }
 
     /** Creates an answer without an epoch. */

@@ -9,6 +9,8 @@ public sealed interface SyncMessage extends Message
                 HorizonMismatch,
                 SyncHolds,
                 SyncFetch,
+                RowsIncomplete,
+                RowsConfirmed,
                 SnapshotRequest,
                 SnapshotHeader,
                 SnapshotPending,

@@ -13,8 +13,15 @@ import java.util.List;
  * @param toSeq last covered sequence number
  * @param last whether this part ends the version
  * @param changes changes by sequence number; those overwritten by later versions are missing
+ * @param fillsCells whether an update in a pushed version wrote a cell for the first time, as in a column that is
+ *     newer than its row. Such a change looks like one of an insert
  */
-public record VersionPart(ActorId actor, long version, long fromSeq, long toSeq, boolean last, List<Change> changes) {
+public record VersionPart(
+        ActorId actor, long version, long fromSeq, long toSeq, boolean last, List<Change> changes, boolean fillsCells) {
+
+    public VersionPart(ActorId actor, long version, long fromSeq, long toSeq, boolean last, List<Change> changes) {
+        this(actor, version, fromSeq, toSeq, last, changes, false);
+    }
 
     public VersionPart {
         if (version < 1 || fromSeq < 0 || toSeq < fromSeq) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides with which peers to compare ledgers, and which versions to fetch from which peer. It compares with a peer as
  * soon as that appears, with one that has shown missing versions, and with a random one at every interval. Offered
- * versions are fetched in chunks, newest first.
+ * versions are fetched in chunks, oldest first.
  *
  * <p>Each version is requested from one peer at a time: a chunk is a claim that ends with the fetch, or when nothing
  * has arrived for {@link #STALLED}; versions not received are then free for others. If more is missing than a chunk,
@@ -202,7 +202,7 @@ public final class SyncScheduler {
     }
 
     private boolean start(SyncPeer peer, List<SyncEffect> effects, long now) {
-        Map<ActorId, RangeSet> chunk = VersionSets.newest(unclaimed(peer), peer.chunk.versions());
+        Map<ActorId, RangeSet> chunk = VersionSets.oldest(unclaimed(peer), peer.chunk.versions());
         if (!chunk.isEmpty()) {
             peer.begin(Phase.FETCHING, ++lastTask, now);
             peer.claim = chunk;

@@ -4,9 +4,11 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.ledger.ActorVersions;
+import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.node.replication.Applier;
+import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.ApplyQueue;
 import dev.corrosion.node.replication.OutdatedListener;
 import dev.corrosion.node.replication.ReceivedVersions;
@@ -63,7 +65,13 @@ public final class ReceivingNode {
 
     /** Receives a message of another node, and returns when it is applied, stored or rejected. */
     public void receive(Message message) {
-        queue.submit(new ReceivedVersions(SENDER, message, null)).settled().join();
+        // As a fetch that depends on nothing, so that versions are merged in the order of the test.
+        queue.submit(new ReceivedVersions(SENDER, message, Horizon.NONE, 1, false))
+                .settled()
+                .join();
+        queue.submit(new ApplyEvent.Compared(1, SENDER, Map.of(), true))
+                .settled()
+                .join();
     }
 
     /** Returns descriptions of the rejected versions. */

@@ -56,7 +56,7 @@ public final class RangeSetFuzz {
         require(rest.intersect(b).isEmpty(), "difference still contains removed versions");
         require(rest.plus(both).equals(a), "difference and intersection do not add up to the set");
         require(rest.size() + both.size() == a.size(), "sizes of difference and intersection do not add up");
-        require(a.newest(a.size()).equals(a), "the newest size() versions are not the whole set");
+        require(a.oldest(a.size()).equals(a), "the oldest size() versions are not the whole set");
         require(decoded(a).equals(a), "set changes when encoded and decoded");
         for (VersionRange range : all) {
             require(union.contains(range.first()) && union.contains(range.last()), "union lacks the end of a range");

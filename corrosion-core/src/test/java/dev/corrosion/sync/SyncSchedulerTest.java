@@ -63,20 +63,18 @@ class SyncSchedulerTest {
     }
 
     @Test
-    void fetchesNewestMissingVersionsFirst() {
+    void fetchesOldestMissingVersionsFirst() {
         up(1);
         Fetch first = only(offer(1, Map.of(X, range(1, 100_000), Y, range(50, 60))));
         long half = ChunkSize.FIRST / 2;
-        assertThat(first.wanted())
-                .containsEntry(X, range(100_001 - half, 100_000))
-                .containsEntry(Y, range(50, 60));
+        assertThat(first.wanted()).containsEntry(X, range(1, half)).containsEntry(Y, range(50, 60));
         Fetch second = only(received(1));
         assertThat(second.wanted()
                         .getOrDefault(X, RangeSet.EMPTY)
                         .ranges()
                         .get(0)
-                        .last())
-                .isEqualTo(100_000 - half);
+                        .first())
+                .isEqualTo(half + 1);
     }
 
     @Test

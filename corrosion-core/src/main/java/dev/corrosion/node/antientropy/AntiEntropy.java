@@ -2,6 +2,7 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.node.replication.HoldBackStatus;
 import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.Bandwidth;
 import dev.corrosion.node.runtime.MemberView;
@@ -56,13 +57,16 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
         this.guard = guard;
         this.snapshotThread = context.host().newExecutor("snapshot", 1, MAX_SNAPSHOT_TASKS);
         this.snapshots = new SnapshotFiles(context.database(), context.loop(), snapshotThread);
-        this.progress = new SyncProgress(context.ledger(), context.clock());
-        this.server =
-                new SyncServer(context, readers, bandwidth, tombstones, snapshots, replication.applier()::peerHolds);
+        HoldBackStatus holdBack = replication.applier().holdBack();
+        this.progress = new SyncProgress(context.ledger(), context.clock(), holdBack::expectsRows);
+        this.server = new SyncServer(
+                context, readers, bandwidth, tombstones, snapshots, replication.applier()::peerHolds, holdBack);
         SnapshotRecovery recovery = new SnapshotRecovery(context, tombstones, replication, subscriptions, server);
         this.client = new SyncClient(
                 context,
                 replication.queue(),
+                holdBack,
+                new RowConfirmation(context, replication.queue(), holdBack, readers),
                 tombstones,
                 policy,
                 new SnapshotClient(

@@ -43,13 +43,13 @@ final class LedgerComparison {
      * @param holds versions that the peer has, of the actors that differ
      * @param databaseBytes size of its database; 0 if nothing differs
      * @param epoch its epoch of tombstone collection, if this node is new
+     * @param consistent whether it has everything that its versions depend on
      */
     record Found(
             Map<ActorId, ActorVersions> holds,
             long databaseBytes,
-            @Nullable Epoch epoch) {
-        static final Found NOTHING = new Found(Map.of(), 0, null);
-    }
+            @Nullable Epoch epoch,
+            boolean consistent) {}
 
     /** The tombstone horizons differ and must be aligned before anything else can be compared. */
     static final class OtherHorizon extends RuntimeException {
@@ -98,11 +98,12 @@ final class LedgerComparison {
     }
 
     private CompletableFuture<Found> answered(Message answer) {
-        if (answer instanceof SyncEqual) {
-            return CompletableFuture.completedFuture(Found.NOTHING);
+        if (answer instanceof SyncEqual equal) {
+            return CompletableFuture.completedFuture(new Found(Map.of(), 0, null, equal.consistent()));
         }
         if (answer instanceof SyncHolds found) {
-            return CompletableFuture.completedFuture(new Found(found.holds(), found.databaseBytes(), found.epoch()));
+            return CompletableFuture.completedFuture(
+                    new Found(found.holds(), found.databaseBytes(), found.epoch(), found.consistent()));
         }
         if (answer instanceof HorizonMismatch collected) {
             return CompletableFuture.failedFuture(new OtherHorizon(collected));

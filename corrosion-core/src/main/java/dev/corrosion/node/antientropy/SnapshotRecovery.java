@@ -1,6 +1,7 @@
 package dev.corrosion.node.antientropy;
 
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.snapshot.LocalChangesTransfer;
@@ -48,6 +49,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
     public void replaced(Connection connection, LocalChangesTransfer.Result result) throws SQLException {
         tombstones.replaced(connection);
         replication.applier().contentReplaced();
+        context.loop().execute(() -> replication.queue().submit(new ApplyEvent.Tick()));
         context.counters().rowsLeftOut.add(result.leftOut());
         subscriptions.replaced(
                 context.replica().tables().stream().map(ReplicatedTable::name).collect(Collectors.toSet()));

@@ -3,11 +3,14 @@ package dev.corrosion.node.antientropy;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.Timing;
+import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.ApplyQueue;
+import dev.corrosion.node.replication.HoldBackStatus;
 import dev.corrosion.node.replication.ReceivedVersions;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.NodeContext;
@@ -30,6 +33,7 @@ import dev.corrosion.protocol.Wire;
 import dev.corrosion.sync.SyncEffect;
 import dev.corrosion.sync.SyncEvent;
 import dev.corrosion.sync.SyncScheduler;
+import dev.corrosion.sync.VersionSets;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
@@ -60,6 +64,8 @@ public final class SyncClient {
     private final Transport transport;
     private final Ledger ledger;
     private final ApplyQueue queue;
+    private final HoldBackStatus holdBack;
+    private final RowConfirmation rows;
     private final TombstoneCollector tombstones;
     private final NodeCounters counters;
     private final SnapshotPolicy policy;
@@ -73,6 +79,9 @@ public final class SyncClient {
     /** Whether this node started with an empty database and has lacked most of each peer since. On the event loop. */
     private boolean joining;
 
+    /** Members that are alive or suspect. On the event loop. */
+    private final Set<ActorId> present = new HashSet<>();
+
     /** Running exchanges. On the event loop. */
     private final Set<Long> running = new HashSet<>();
 
@@ -80,6 +89,8 @@ public final class SyncClient {
     SyncClient(
             NodeContext context,
             ApplyQueue queue,
+            HoldBackStatus holdBack,
+            RowConfirmation rows,
             TombstoneCollector tombstones,
             SnapshotPolicy policy,
             SnapshotClient snapshots,
@@ -91,6 +102,8 @@ public final class SyncClient {
         this.transport = context.transport();
         this.ledger = context.ledger();
         this.queue = queue;
+        this.holdBack = holdBack;
+        this.rows = rows;
         this.tombstones = tombstones;
         this.counters = context.counters();
         this.policy = policy;
@@ -130,9 +143,13 @@ public final class SyncClient {
     /** Handles a membership change. On the event loop. */
     public void memberChanged(@Nullable MemberRecord before, MemberRecord after) {
         if (!after.isPresent()) {
+            if (present.remove(after.id()) && !holdBack.versions().isEmpty()) {
+                queue.submit(new ApplyEvent.PeerGone(after.id()));
+            }
             handle(new SyncEvent.PeerGone(after.id()));
             return;
         }
+        present.add(after.id());
         boolean fresh = before == null
                 || (after.state() == Member.State.ALIVE && before.state() != Member.State.ALIVE)
                 || before.startedAt() != after.startedAt()
@@ -150,6 +167,7 @@ public final class SyncClient {
                 fetch(fetch);
             } else if (effect instanceof SyncEffect.Cancel cancel) {
                 running.remove(cancel.task());
+                queue.submit(new ApplyEvent.FetchFailed(cancel.task()));
             } else if (effect instanceof SyncEffect.StartTimer timer) {
                 loop.schedule(timer.delay(), () -> handle(timer.event()));
             }
@@ -178,11 +196,15 @@ public final class SyncClient {
         long begun = counters.timings.now();
         counters.syncRounds.increment();
         running.add(compare.task());
-        new LedgerComparison(ledger, tombstones::known, question -> SingleReplyExchange.ask(
-                                transport, compare.address(), question)
-                        .thenApply(SingleReplyExchange.Answer::message))
-                .run(compare.lacking())
+        compareWith(compare.address(), compare.lacking())
                 .whenComplete((found, failure) -> compared(compare, begun, found, failure));
+    }
+
+    private CompletableFuture<LedgerComparison.Found> compareWith(InetSocketAddress peer, boolean lacking) {
+        return new LedgerComparison(
+                        ledger, tombstones::known, question -> SingleReplyExchange.ask(transport, peer, question)
+                                .thenApply(SingleReplyExchange.Answer::message))
+                .run(lacking);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
@@ -205,13 +227,17 @@ public final class SyncClient {
 
     @SuppressWarnings("FutureReturnValueIgnored") // it continues by itself and does not fail
     private void found(SyncEffect.Compare compare, LedgerComparison.Found found, DatabaseSize here) {
-        Map<ActorId, RangeSet> lacking = lacking(compare, found);
+        Map<ActorId, RangeSet> lacking = lacking(compare.peer(), found);
+        if (!holdBack.versions().isEmpty()) {
+            queue.submit(shown(compare.task(), compare.peer(), found));
+        }
+        rows.ask(compare.address());
         progress.compared(lacking);
         if (found.epoch() != null) {
             tombstones.offered(found.epoch());
         }
         joining &= SnapshotPolicy.isStillJoining(isEmpty(), here.bytes(), found.databaseBytes());
-        if (policy.wants(lacking.values(), here, found.databaseBytes(), joining)
+        if (policy.wants(missing(lacking).values(), here, found.databaseBytes(), joining)
                 && !snapshots.isRunning()
                 && !snapshots.isCoolingDown(found.databaseBytes())) {
             joining = false;
@@ -220,7 +246,8 @@ public final class SyncClient {
         // Versions are not fetched one by one during the transfer: most of them will be in the snapshot.
         end(
                 compare.task(),
-                new SyncEvent.Compared(compare.task(), compare.peer(), snapshots.isRunning() ? Map.of() : lacking));
+                new SyncEvent.Compared(
+                        compare.task(), compare.peer(), snapshots.isRunning() ? Map.of() : missing(lacking)));
     }
 
     /**
@@ -246,13 +273,29 @@ public final class SyncClient {
         });
     }
 
-    private Map<ActorId, RangeSet> lacking(SyncEffect.Compare compare, LedgerComparison.Found found) {
+    /**
+     * Returns what this node needs to show all that a peer shows. That includes the versions which the peer has skipped,
+     * as long as their author can supply them.
+     */
+    private ApplyEvent.Compared shown(long task, ActorId peer, LedgerComparison.Found found) {
+        Map<ActorId, RangeSet> needed = new TreeMap<>();
+        found.holds().forEach((actor, theirs) -> {
+            RangeSet applied = theirs.applied();
+            if (!actor.equals(self) && !applied.isEmpty()) {
+                long last = applied.ranges().get(applied.ranges().size() - 1).last();
+                needed.put(actor, present.contains(actor) ? applied.plus(1, last) : applied);
+            }
+        });
+        return new ApplyEvent.Compared(task, peer, VersionSets.missing(needed, ledger::of), found.consistent());
+    }
+
+    private Map<ActorId, RangeSet> lacking(ActorId peer, LedgerComparison.Found found) {
         Map<ActorId, RangeSet> lacking = new TreeMap<>();
         for (Map.Entry<ActorId, ActorVersions> entry : found.holds().entrySet()) {
             ActorId actor = entry.getKey();
             ActorVersions mine = ledger.of(actor);
             if (entry.getValue().head() > mine.head()) {
-                heard(compare.peer(), actor, entry.getValue().head());
+                heard(peer, actor, entry.getValue().head());
             }
             RangeSet missing = entry.getValue().missingAt(mine);
             if (!actor.equals(self) && !missing.isEmpty()) {
@@ -271,16 +314,9 @@ public final class SyncClient {
         queue.submit(new ReceivedVersions(peer, new VersionHead(actor, version), tombstones.horizon()));
     }
 
-    /** Returns the versions that are not applied here. */
+    /** Returns the versions that are neither applied nor held back here. */
     private Map<ActorId, RangeSet> missing(Map<ActorId, RangeSet> versions) {
-        Map<ActorId, RangeSet> missing = new TreeMap<>();
-        versions.forEach((actor, wanted) -> {
-            RangeSet rest = wanted.minus(ledger.of(actor).applied());
-            if (!rest.isEmpty()) {
-                missing.put(actor, rest);
-            }
-        });
-        return missing;
+        return VersionSets.missing(VersionSets.minus(versions, holdBack.versions()), ledger::of);
     }
 
     private void fetch(SyncEffect.Fetch fetch) {
@@ -297,13 +333,18 @@ public final class SyncClient {
         transport.exchange(fetch.address(), request, new FetchHandler(fetch, horizon));
     }
 
-    /** Passes the responses to the apply queue, as fast as that accepts them. */
+    /**
+     * Passes the responses to the apply queue, as fast as that accepts them. Then it asks for the peer's ledger, which
+     * has all versions that may have overwritten parts of them.
+     */
     private final class FetchHandler implements ExchangeHandler {
 
         private final SyncEffect.Fetch fetch;
         private final HorizonFingerprint horizon;
         private final long begun = counters.timings.now();
         private @Nullable Peer answering;
+
+        /** On the event loop. */
         private CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
 
         FetchHandler(SyncEffect.Fetch fetch, HorizonFingerprint horizon) {
@@ -330,40 +371,73 @@ public final class SyncClient {
 
         /** @param message null if the peer may not deliver any of it; the response continues */
         private CompletionStage<?> take(@Nullable Message message) {
-            CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
-            if (message != null) {
-                ApplyQueue.Receipt receipt =
-                        queue.submit(new ReceivedVersions(fetch.peer(), message, horizon.horizon()));
-                settled = CompletableFuture.allOf(settled, receipt.settled());
-                room = receipt.room();
-            }
-            CompletableFuture<Void> goOn = new CompletableFuture<>();
-            loop.execute(() -> {
-                if (running.contains(fetch.task())) {
-                    handle(new SyncEvent.Progressed(fetch.task(), fetch.peer()));
-                    goOn.complete(null);
-                } else {
-                    goOn.completeExceptionally(new CancellationException("the request was cancelled"));
+            boolean confirmable = Objects.requireNonNull(answering).understands(Feature.WHOLE_ROWS);
+            return whileRunning(() -> {
+                if (message == null) {
+                    return CompletableFuture.completedFuture(null);
                 }
+                ApplyQueue.Receipt receipt = queue.submit(
+                        new ReceivedVersions(fetch.peer(), message, horizon.horizon(), fetch.task(), confirmable));
+                settled = CompletableFuture.allOf(settled, receipt.settled());
+                return receipt.room();
             });
-            return CompletableFuture.allOf(room, goOn);
+        }
+
+        /** Continues on the event loop, unless the fetch has been cancelled. */
+        private <T> CompletableFuture<T> whileRunning(Supplier<CompletableFuture<T>> step) {
+            return CompletableFuture.completedFuture(fetch.task())
+                    .thenComposeAsync(
+                            task -> {
+                                if (!running.contains(task)) {
+                                    throw new CancellationException("the request was cancelled");
+                                }
+                                handle(new SyncEvent.Progressed(task, fetch.peer()));
+                                return step.get();
+                            },
+                            loop::execute);
         }
 
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
         public void onEnd() {
-            settled.whenComplete((done, failure) -> {
-                if (failure == null) {
-                    counters.timings.since(Timing.SYNC_FETCH, begun);
-                    end(fetch.task(), new SyncEvent.Fetched(fetch.task(), fetch.peer(), missing(fetch.wanted())));
-                } else {
-                    failed(fetch.task(), fetch.peer(), Timing.SYNC_FETCH_FAILED, begun, failure);
+            compareWith(fetch.address(), true)
+                    .thenCompose(found -> whileRunning(() -> settle(found)))
+                    .whenComplete((offered, failure) -> loop.execute(() -> ended(offered, failure)));
+        }
+
+        /** Completes with the versions that the peer has now, once those that it sent are applied or held back. */
+        private CompletableFuture<Map<ActorId, RangeSet>> settle(LedgerComparison.Found found) {
+            Map<ActorId, RangeSet> offered = lacking(fetch.peer(), found);
+            return CompletableFuture.allOf(
+                            settled,
+                            queue.submit(shown(fetch.task(), fetch.peer(), found))
+                                    .settled())
+                    .thenApply(done -> offered);
+        }
+
+        private void ended(Map<ActorId, RangeSet> offered, @Nullable Throwable failure) {
+            if (failure == null) {
+                counters.timings.since(Timing.SYNC_FETCH, begun);
+                Map<ActorId, RangeSet> left = missing(fetch.wanted());
+                end(fetch.task(), new SyncEvent.Fetched(fetch.task(), fetch.peer(), left));
+                rows.ask(fetch.address());
+                if (left.isEmpty()
+                        && !holdBack.versions().isEmpty()
+                        && !missing(offered).isEmpty()) {
+                    lacking(fetch.peer()); // it has gone on meanwhile
                 }
-            });
+            } else if (failure.getCause() instanceof LedgerComparison.OtherHorizon) {
+                queue.submit(new ApplyEvent.FetchFailed(fetch.task()));
+                end(fetch.task(), new SyncEvent.Compared(fetch.task(), fetch.peer(), Map.of()));
+                lacking(fetch.peer());
+            } else {
+                onFailure(failure);
+            }
         }
 
         @Override
         public void onFailure(Throwable cause) {
+            loop.execute(() -> queue.submit(new ApplyEvent.FetchFailed(fetch.task())));
             failed(fetch.task(), fetch.peer(), Timing.SYNC_FETCH_FAILED, begun, cause);
         }
     }

@@ -8,6 +8,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ public final class SyncProgress {
 
     private final Ledger ledger;
     private final Clock clock;
+    private final BooleanSupplier expectsRows;
 
     /** Guarded by this, like all fields below. */
     private long completed;
@@ -31,7 +33,9 @@ public final class SyncProgress {
      */
     private @Nullable Map<ActorId, RangeSet> missing;
 
-    public SyncProgress(Ledger ledger, Clock clock) {
+    /** @param expectsRows whether rows of applied versions are about to become visible */
+    public SyncProgress(Ledger ledger, Clock clock, BooleanSupplier expectsRows) {
+        this.expectsRows = expectsRows;
         this.ledger = ledger;
         this.clock = clock;
     }
@@ -51,7 +55,10 @@ public final class SyncProgress {
 
     private synchronized boolean isSynced() {
         Map<ActorId, RangeSet> wanted = missing;
-        if (wanted != null && !wanted.isEmpty() && wanted.entrySet().stream().allMatch(this::isHere)) {
+        if (wanted != null
+                && !wanted.isEmpty()
+                && wanted.entrySet().stream().allMatch(this::isHere)
+                && !expectsRows.getAsBoolean()) {
             missing = Map.of();
         }
         return missing != null && missing.isEmpty();

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
+import dev.corrosion.node.replication.HoldBackStatus;
 import dev.corrosion.node.runtime.Bandwidth;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.NodeContext;
@@ -17,8 +18,10 @@ import dev.corrosion.node.snapshot.SnapshotSource;
 import dev.corrosion.node.tombstones.HorizonFingerprint;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.protocol.ProtocolException;
+import dev.corrosion.protocol.RowsIncomplete;
 import dev.corrosion.protocol.SnapshotRequest;
 import dev.corrosion.protocol.SyncDigest;
+import dev.corrosion.protocol.SyncEqual;
 import dev.corrosion.protocol.SyncFetch;
 import dev.corrosion.protocol.SyncHolds;
 import dev.corrosion.protocol.SyncMessage;
@@ -79,6 +82,7 @@ public final class SyncServer implements AutoCloseable {
     private final TombstoneCollector tombstones;
     private final SnapshotFiles snapshots;
     private final NodeCounters counters;
+    private final HoldBackStatus holdBack;
     private final PeerQuota fetches;
     private final PeerQuota questions;
     private final AtomicLong contents = new AtomicLong();
@@ -101,7 +105,9 @@ public final class SyncServer implements AutoCloseable {
             Bandwidth bandwidth,
             TombstoneCollector tombstones,
             SnapshotFiles snapshots,
-            Consumer<Map<ActorId, ActorVersions>> peerHolds) {
+            Consumer<Map<ActorId, ActorVersions>> peerHolds,
+            HoldBackStatus holdBack) {
+        this.holdBack = holdBack;
         this.context = context;
         this.loop = context.loop();
         this.executor = executor;
@@ -125,9 +131,14 @@ public final class SyncServer implements AutoCloseable {
     /** Answers a request. Does not block. */
     public void serve(Peer peer, SyncMessage question, ExchangeResponder responder) {
         if (question instanceof SyncDigest digest) {
-            answer(peer, () -> comparisons.answer(peer.actorId(), digest), responder);
+            answer(peer, () -> withConsistency(() -> comparisons.answer(peer.actorId(), digest)), responder);
         } else if (question instanceof SyncRequest request) {
-            answer(peer, () -> withEpoch(peer, request, comparisons.answer(peer.actorId(), request)), responder);
+            answer(
+                    peer,
+                    () -> withConsistency(() -> withEpoch(peer, request, comparisons.answer(peer.actorId(), request))),
+                    responder);
+        } else if (question instanceof RowsIncomplete rows) {
+            answer(peer, () -> RowConfirmation.answer(context, rows, !holdBack.hasSkipped()), responder);
         } else if (question instanceof SyncFetch fetch) {
             fetch(peer.actorId(), fetch, responder);
         } else if (question instanceof SnapshotRequest request) {
@@ -138,6 +149,19 @@ public final class SyncServer implements AutoCloseable {
         } else {
             throw new ProtocolException("not a request: " + question.getClass().getSimpleName());
         }
+    }
+
+    /** Adds whether this node was consistent both before and after its ledger was read. */
+    private SyncMessage withConsistency(Supplier<SyncMessage> comparison) {
+        boolean before = holdBack.isConsistent();
+        SyncMessage answer = comparison.get();
+        if (before && holdBack.isConsistent()) {
+            return answer;
+        }
+        if (answer instanceof SyncHolds holds) {
+            return new SyncHolds(holds.holds(), holds.databaseBytes(), holds.epoch(), false);
+        }
+        return answer instanceof SyncEqual ? new SyncEqual(false) : answer;
     }
 
     /** Adds the epoch for a node that has nothing of others yet. */

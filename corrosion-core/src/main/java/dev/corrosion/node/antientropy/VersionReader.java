@@ -54,10 +54,7 @@ final class VersionReader {
         this.frameBytes = frameBytes;
         this.tables = tables;
         for (SyncFetch.Wanted one : wanted) {
-            List<VersionRange> ascending = one.versions().ranges();
-            for (int i = ascending.size() - 1; i >= 0; i--) {
-                ranges.add(new Wanted(one.actor(), ascending.get(i)));
-            }
+            one.versions().ranges().forEach(range -> ranges.add(new Wanted(one.actor(), range)));
         }
         advance();
     }

@@ -47,7 +47,8 @@ final class VersionSource implements StreamedResponse.Source {
         if (reader.isDone() || (reader.bytes() >= MAX_CHANGES_BYTES && reader.isBetweenVersions())) {
             return null;
         }
-        List<Message> messages = database.read(reader::read);
+        // Between commits, so that the ledger which the peer asks for next has every version that the frame reflects.
+        List<Message> messages = database.readBetweenCommits(() -> {}, reader::read);
         if (!horizonNow.get().equals(horizon)) {
             // Tombstones collected since may be missing in the frame, and the peer does not know that.
             throw new CancellationException("tombstones were collected meanwhile");

@@ -3,7 +3,7 @@ package dev.corrosion.node.replication;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Timing;
-import dev.corrosion.crdt.MergeResult;
+import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
@@ -15,26 +15,28 @@ import dev.corrosion.protocol.Changes;
 import dev.corrosion.protocol.EmptyVersions;
 import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.VersionHead;
+import dev.corrosion.protocol.VersionId;
 import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.store.WriteTask;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Applies remote versions: changes, ledger and incomplete versions in one SQLite transaction, so that a version is
- * applied as a whole or not at all, and is in the ledger only if it is applied.
+ * applied as a whole or not at all, and is in the ledger only if it is applied. The {@link HoldBackQueue} decides
+ * which versions a transaction applies.
  */
 public final class Applier {
 
@@ -65,6 +67,12 @@ public final class Applier {
     private final Clock clock;
     private final RejectedVersions rejections = new RejectedVersions();
     private final RateLimitedLog warnings;
+    private final HoldBackQueue holdBack;
+    private final HoldBackStatus status;
+
+    /** Whether a transaction has failed, with which stored parts of held versions may have been lost. */
+    private volatile boolean failed;
+
     private volatile long ownHeadElsewhere;
 
     /** @param admitted whether a received message may be merged; others are requested again */
@@ -82,89 +90,136 @@ public final class Applier {
         this.admitted = admitted;
         this.clock = clock;
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, counters.timings::now);
+        this.holdBack = new HoldBackQueue(counters.timings.now());
+        this.status = new HoldBackStatus(counters.timings::now);
     }
-
-    /** Commit time of a version in milliseconds since 1970, by the clock of its author. */
-    private record Authored(long millis, Timing path) {}
 
     /** Result of a batch. */
     static final class Outcome {
-        private final Ledger.Update update;
-        private final Set<String> tables = new HashSet<>();
-        private final Set<ActorId> lacking = new HashSet<>();
-        private final Map<ActorId, ActorId> overtaken = new HashMap<>();
-        private final Map<ActorId, List<VersionRange>> applied = new HashMap<>();
-        private final List<Authored> authored = new ArrayList<>();
-        private long versions;
-        private long changes;
+        private final ApplyTransaction transaction;
+        private final Set<ActorId> lacking = new TreeSet<>();
+
+        /** By actor, a peer that has pushed a version of it. */
+        private final Map<ActorId, ActorId> senders = new TreeMap<>();
+
+        private HoldBackStatus.@Nullable Incomplete incomplete;
         private long ownHead;
 
-        private Outcome(Ledger.Update update) {
-            this.update = update;
-        }
-
-        private void applied(ActorId actor, VersionRange range) {
-            update.applied(actor, range.first(), range.last());
-            applied.computeIfAbsent(actor, id -> new ArrayList<>()).add(range);
+        private Outcome(ApplyTransaction transaction) {
+            this.transaction = transaction;
         }
     }
 
     /** Returns the transaction that applies a batch. It fails as a whole if one version is rejected. */
-    WriteTask<Outcome> task(List<ReceivedVersions> batch) {
+    WriteTask<Outcome> task(List<? extends ApplyEvent> batch) {
+        return task(batch, false);
+    }
+
+    /** @param savepoints whether rejected versions are left out, which costs a savepoint for each version */
+    WriteTask<Outcome> task(List<? extends ApplyEvent> batch, boolean savepoints) {
         long given = counters.timings.now();
         return new WriteTask<>() {
             @Override
             public Outcome run(Connection connection) throws SQLException {
-                Outcome outcome = new Outcome(ledger.update());
-                for (ReceivedVersions received : batch) {
-                    if (admitted.test(received)) {
-                        apply(connection, received, outcome);
-                    } else {
-                        outcome.lacking.add(received.from());
-                    }
-                }
-                outcome.update.store(connection);
-                return outcome;
+                return apply(connection, batch, savepoints);
             }
 
             @Override
             public void committed(Outcome outcome) {
-                outcome.update.publish();
                 counters.timings.since(Timing.APPLY, given);
-                outcome.applied.forEach(rejections::remove);
-                counters.batchesApplied.increment();
-                counters.versionsApplied.add(outcome.versions);
-                counters.changesApplied.add(outcome.changes);
-                measure(outcome.authored);
-                listener.applied(outcome.applied, outcome.tables);
-                outcome.lacking.forEach(listener::versionsMissing);
-                outcome.overtaken.forEach(listener::versionsSkipped);
-                if (outcome.ownHead > 0) {
-                    foundOwn(outcome.ownHead);
-                }
+                publish(outcome);
             }
         };
     }
 
-    /** Records a version that does not fit this database. It stays a gap and is requested again later. */
-    void rejected(ReceivedVersions received, Throwable reason) {
-        if (received.message() instanceof Changes changes) {
-            for (VersionPart part : changes.parts()) {
-                counters.versionsRejected.increment();
-                if (rejections.add(part.actor(), part.version(), String.valueOf(reason.getMessage()))) {
-                    warnings.warn(
-                            "Failed to apply version {} of {}; it will be requested again: {}",
-                            part.version(),
-                            part.actor(),
-                            reason.toString());
-                }
+    private Outcome apply(Connection connection, List<? extends ApplyEvent> batch, boolean savepoints)
+            throws SQLException {
+        ApplyTransaction transaction = new ApplyTransaction(connection, replica, ledger, rejections, savepoints);
+        Outcome outcome = new Outcome(transaction);
+        long now = holdBack.advance(counters.timings.now());
+        if (failed) {
+            failed = false;
+            holdBack.clear();
+        }
+        if (!holdBack.isEmpty()) {
+            outcome.lacking.addAll(holdBack.retain(admitted));
+        }
+        for (ApplyEvent event : batch) {
+            if (event instanceof ReceivedVersions received) {
+                receive(connection, received, now, outcome);
+            } else if (event instanceof ApplyEvent.Compared compared) {
+                holdBack.compared(compared);
+            } else if (event instanceof ApplyEvent.FetchFailed fetch) {
+                holdBack.failed(fetch.task());
+            } else if (event instanceof ApplyEvent.PeerGone gone) {
+                holdBack.gone(gone.peer());
+            } else if (event instanceof ApplyEvent.RowsChecked checked) {
+                transaction.release(checked);
             }
+        }
+        holdBack.release(transaction);
+        if (transaction.incomplete.hasChanged()) {
+            outcome.incomplete = HoldBackStatus.Incomplete.read(replica.statements());
+        }
+        transaction.update.store(connection);
+        return outcome;
+    }
+
+    private void publish(Outcome outcome) {
+        ApplyTransaction done = outcome.transaction;
+        done.applied.forEach(rejections::remove);
+        done.rejected.forEach(this::rejected);
+        holdBack.committed(done);
+        if (outcome.incomplete != null) {
+            status.update(outcome.incomplete);
+        }
+        status.update(holdBack);
+        done.update.publish();
+        counters.batchesApplied.increment();
+        counters.versionsApplied.add(done.versions);
+        counters.versionsOutOfOrder.add(Math.max(done.outOfOrder, Math.min(done.versions, done.incomplete.added())));
+        counters.changesApplied.add(done.changes);
+        measure(done.authored);
+        listener.applied(done.applied, done.tables);
+        outcome.lacking.addAll(holdBack.requests(done));
+        outcome.lacking.forEach(listener::versionsMissing);
+        outcome.senders.forEach((actor, peer) -> {
+            if (lacks(actor, done)) {
+                listener.versionsSkipped(actor, peer);
+            }
+        });
+        if (outcome.ownHead > 0) {
+            foundOwn(outcome.ownHead);
         }
     }
 
-    /** Forgets the rejected versions, since they may fit the new content of the database. */
-    public void contentReplaced() {
-        rejections.clear();
+    /** Records a version that does not fit this database. It stays a gap and is requested again later. */
+    private void rejected(VersionId id, MergeException reason) {
+        counters.versionsRejected.increment();
+        if (rejections.add(id.actor(), id.version(), String.valueOf(reason.getMessage()))) {
+            warnings.warn(
+                    "Failed to apply version {} of {}; it will be requested again: {}",
+                    id.version(),
+                    id.actor(),
+                    reason.toString());
+        }
+    }
+
+    /** Records that a batch was not applied, so that held versions are requested again. Any thread. */
+    void failed() {
+        failed = true;
+    }
+
+    /** Reads what depends on the content of the database, after it was replaced. Writer thread. */
+    public void contentReplaced() throws SQLException {
+        rejections.clear(); // they may fit the new content
+        holdBack.dropFetched();
+        status.update(holdBack);
+        status.update(HoldBackStatus.Incomplete.read(replica.statements()));
+    }
+
+    public HoldBackStatus holdBack() {
+        return status;
     }
 
     /** Returns a description of the rejected versions that are still missing. */
@@ -177,28 +232,29 @@ public final class Applier {
         return ownHeadElsewhere;
     }
 
-    private void apply(Connection connection, ReceivedVersions received, Outcome outcome) throws SQLException {
+    private void receive(Connection connection, ReceivedVersions received, long now, Outcome outcome)
+            throws SQLException {
         Message message = received.message();
-        if (message instanceof Changes changes) {
+        if (!admitted.test(received)) {
+            outcome.lacking.add(received.from());
+        } else if (message instanceof Changes changes) {
             for (VersionPart part : changes.parts()) {
-                apply(connection, received, part, outcome);
-                if (lacks(received, part.actor(), outcome)) {
-                    outcome.overtaken.put(part.actor(), received.from());
+                if (!isOwn(part.actor(), part.version(), outcome)
+                        && completes(connection, part, outcome.transaction.update)) {
+                    holdBack.add(new PendingVersion(received, part, now));
+                }
+                if (!received.fetched()) {
+                    outcome.senders.put(part.actor(), received.from());
                 }
             }
         } else if (message instanceof EmptyVersions empty) {
             if (!isOwn(empty.actor(), 0, outcome)) {
-                for (VersionRange range : empty.ranges()) {
-                    if (!outcome.update.of(empty.actor()).gaps().isEmpty()) {
-                        PartialVersions.remove(connection, empty.actor(), range.first(), range.last());
-                    }
-                    outcome.applied(empty.actor(), range);
-                }
+                empty.ranges().forEach(range -> holdBack.add(new PendingVersion(received, empty.actor(), range, now)));
             }
         } else if (message instanceof VersionHead head) {
             if (!isOwn(head.actor(), head.version(), outcome)) {
-                outcome.update.heard(head.actor(), head.version());
-                if (lacks(received, head.actor(), outcome)) {
+                outcome.transaction.update.heard(head.actor(), head.version());
+                if (!received.fetched() && lacks(head.actor(), outcome.transaction)) {
                     outcome.lacking.add(received.from());
                 }
             }
@@ -207,51 +263,27 @@ public final class Applier {
         }
     }
 
-    private void apply(Connection connection, ReceivedVersions received, VersionPart part, Outcome outcome)
-            throws SQLException {
+    /** Returns whether a missing version is complete with this part. Stores the part if it is not the only one. */
+    private boolean completes(Connection connection, VersionPart part, Ledger.Update update) throws SQLException {
         ActorId actor = part.actor();
         long version = part.version();
-        if (isOwn(actor, version, outcome) || outcome.update.of(actor).contains(version)) {
-            return;
+        if (update.of(actor).contains(version)) {
+            return false;
         }
-        boolean heardOf = outcome.update.of(actor).gaps().contains(version);
+        update.heard(actor, version);
         if (part.isWhole()) {
-            merge(connection, part, outcome);
-        } else {
-            byte[] bytes = Wire.encode(new Changes(List.of(part)));
-            PartialVersions.add(
-                    connection, actor, version, part.fromSeq(), part.toSeq(), part.last(), clock.millis(), bytes);
-            outcome.update.heard(actor, version);
-            if (!PartialVersions.isWhole(connection, actor, version)) {
-                return;
-            }
-            PartialVersions.read(connection, actor, version, stored -> mergeStored(connection, stored, outcome));
+            return true;
         }
-        if (heardOf || !part.isWhole()) {
-            PartialVersions.remove(connection, actor, version, version);
-        }
-        outcome.applied(actor, new VersionRange(version, version));
-        outcome.versions++;
-        authored(received, part, outcome);
-    }
-
-    /** Reads the commit time. It is a number if the author is such a node, and any text otherwise. */
-    private static void authored(ReceivedVersions received, VersionPart part, Outcome outcome) {
-        if (!part.changes().isEmpty()) {
-            String at = part.changes().get(0).ts();
-            try {
-                Timing path = received.fetched() ? Timing.REPLICATION_FETCHED : Timing.REPLICATION_PUSHED;
-                outcome.authored.add(new Authored(Long.parseLong(at), path));
-            } catch (NumberFormatException e) {
-                log.trace("A version has no commit time: {}", at);
-            }
-        }
+        byte[] bytes = Wire.encode(new Changes(List.of(part)));
+        PartialVersions.add(
+                connection, actor, version, part.fromSeq(), part.toSeq(), part.last(), clock.millis(), bytes);
+        return PartialVersions.isWhole(connection, actor, version);
     }
 
     /** Records the replication lag. Clocks of two hosts differ, so a negative lag counts as zero. */
-    private void measure(List<Authored> versions) {
+    private void measure(List<ApplyTransaction.Authored> versions) {
         long now = clock.millis();
-        for (Authored version : versions) {
+        for (ApplyTransaction.Authored version : versions) {
             long lag = now - version.millis();
             if (lag < 0) {
                 counters.clocksAhead.increment();
@@ -260,23 +292,8 @@ public final class Applier {
         }
     }
 
-    private void mergeStored(Connection connection, byte[] bytes, Outcome outcome) throws SQLException {
-        if (Wire.decode(bytes) instanceof Changes stored) {
-            for (VersionPart part : stored.parts()) {
-                merge(connection, part, outcome);
-            }
-        }
-    }
-
-    private void merge(Connection connection, VersionPart part, Outcome outcome) throws SQLException {
-        MergeResult merged = replica.applyVersions(connection, part.changes());
-        outcome.tables.addAll(merged.tables());
-        outcome.changes += part.changes().size();
-    }
-
-    private boolean lacks(ReceivedVersions received, ActorId actor, Outcome outcome) {
-        return !received.fetched()
-                && rejections.isLessThan(outcome.update.of(actor).gaps(), actor);
+    private boolean lacks(ActorId actor, ApplyTransaction transaction) {
+        return rejections.isLessThan(transaction.applied(actor).gaps(), actor);
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseClosedException;
+import dev.corrosion.store.WriteTask;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * meanwhile forms the next batch, so batches grow with the load. Messages that are not urgent are gathered for {@link
  * #GATHERING} or until the next local read or write, since a transaction costs more than the changes in it.
  *
- * <p>If a batch fails because of one version, its versions are applied one by one, so that the others succeed.
+ * <p>If a batch fails because of one version, it runs again with a savepoint for each, so that the others succeed.
  *
  * <p>Bounded in bytes: beyond the limit, {@link Receipt#room} completes only when there is room again, and the
  * transport stops reading. Thread-safe.
@@ -37,6 +39,9 @@ public final class ApplyQueue {
 
     /** Minimum interval between the begin of two batches without an urgent message. */
     static final Duration GATHERING = Duration.ofMillis(20);
+
+    /** Interval at which the bounds of held versions are checked. */
+    private static final Duration TICK = Duration.ofMillis(100);
 
     /** Queued bytes from which nothing is gathered. */
     private static final long MAX_GATHERED_BYTES = 64L << 10;
@@ -55,12 +60,12 @@ public final class ApplyQueue {
      * Progress of a submitted message.
      *
      * @param room completes when the next message may be submitted
-     * @param settled completes when every version of the message has been applied or rejected; fails if the database
-     *     failed
+     * @param settled completes when every version of the message has been applied, held back or rejected; fails if
+     *     the database failed
      */
     public record Receipt(CompletableFuture<Void> room, CompletableFuture<Void> settled) {}
 
-    private record Item(ReceivedVersions received, long bytes, CompletableFuture<Void> settled) {}
+    private record Item(ApplyEvent event, long bytes, CompletableFuture<Void> settled) {}
 
     private static final CompletableFuture<Void> NOTHING = CompletableFuture.completedFuture(null);
 
@@ -70,6 +75,7 @@ public final class ApplyQueue {
     private final Predicate<ReceivedVersions> urgent;
     private final Deque<Item> waiting = new ArrayDeque<>();
     private final List<CompletableFuture<Void>> heldBack = new ArrayList<>();
+    private final AtomicBoolean ticking = new AtomicBoolean();
     private long waitingBytes;
     private boolean busy;
 
@@ -98,14 +104,14 @@ public final class ApplyQueue {
         this.begun = loop.now() - GATHERING.toNanos();
     }
 
-    public Receipt submit(ReceivedVersions received) {
+    public Receipt submit(ApplyEvent event) {
         CompletableFuture<Void> settled = new CompletableFuture<>();
         CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
-        boolean hurry = urgent.test(received);
+        boolean hurry = !(event instanceof ReceivedVersions received) || urgent.test(received) || isHolding();
         synchronized (this) {
             hurried |= hurry;
-            long bytes = bytes(received.message());
-            waiting.add(new Item(received, bytes, settled));
+            long bytes = event instanceof ReceivedVersions received ? bytes(received.message()) : OTHER_MESSAGE_BYTES;
+            waiting.add(new Item(event, bytes, settled));
             waitingBytes += bytes;
             if (waitingBytes > MAX_WAITING_BYTES) {
                 room = new CompletableFuture<>();
@@ -193,51 +199,30 @@ public final class ApplyQueue {
     }
 
     private void apply(List<Item> batch) {
-        List<ReceivedVersions> received = batch.stream().map(Item::received).toList();
-        whenWritten(received, failure -> {
+        List<ApplyEvent> events = batch.stream().map(Item::event).toList();
+        whenWritten(applier.task(events), failure -> {
             if (failure instanceof MergeException) {
-                applySingly(batch, singles(received));
+                whenWritten(applier.task(events, true), again -> done(batch, again));
             } else {
                 done(batch, failure);
             }
         });
     }
 
-    private void applySingly(List<Item> batch, Deque<ReceivedVersions> singles) {
-        ReceivedVersions single = singles.poll();
-        if (single == null) {
-            done(batch, null);
-            return;
-        }
-        whenWritten(List.of(single), failure -> {
-            if (failure instanceof MergeException) {
-                applier.rejected(single, failure);
-            } else if (failure != null) {
-                done(batch, failure);
-                return;
-            }
-            applySingly(batch, singles);
-        });
+    private boolean isHolding() {
+        return !applier.holdBack().versions().isEmpty();
     }
 
-    /** Splits a batch into messages with one version part each, the unit that is applied or rejected. */
-    private static Deque<ReceivedVersions> singles(List<ReceivedVersions> batch) {
-        Deque<ReceivedVersions> singles = new ArrayDeque<>();
-        for (ReceivedVersions received : batch) {
-            if (received.message() instanceof Changes changes) {
-                changes.parts()
-                        .forEach(part -> singles.add(
-                                new ReceivedVersions(received.from(), new Changes(List.of(part)), received.horizon())));
-            } else {
-                singles.add(received);
-            }
+    private void tick() {
+        ticking.set(false);
+        if (isHolding()) {
+            submit(new ApplyEvent.Tick());
         }
-        return singles;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes continue
-    private void whenWritten(List<ReceivedVersions> batch, Consumer<@Nullable Throwable> after) {
-        database.writeInternal(applier.task(batch))
+    private void whenWritten(WriteTask<Applier.Outcome> task, Consumer<@Nullable Throwable> after) {
+        database.writeInternal(task)
                 .whenComplete((outcome, failure) ->
                         after.accept(failure instanceof CompletionException ? failure.getCause() : failure));
     }
@@ -245,6 +230,10 @@ public final class ApplyQueue {
     private void done(List<Item> batch, @Nullable Throwable failure) {
         if (failure != null && !(failure instanceof DatabaseClosedException)) {
             log.error("Failed to apply changes from peers; they will be requested again", failure);
+            applier.failed();
+        }
+        if (failure == null && isHolding() && ticking.compareAndSet(false, true)) {
+            loop.schedule(TICK, this::tick);
         }
         synchronized (this) {
             busy = false;

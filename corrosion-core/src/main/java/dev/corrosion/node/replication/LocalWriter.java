@@ -211,7 +211,8 @@ public final class LocalWriter {
                 return null;
             }
             long toSeq = page.changes().get(page.changes().size() - 1).seq();
-            VersionPart part = new VersionPart(replica.actorId(), version, 0, toSeq, true, page.changes());
+            VersionPart part =
+                    new VersionPart(replica.actorId(), version, 0, toSeq, true, page.changes(), page.fillsCells());
             // A single change may be larger than the requested page.
             return part.estimatedBytes() > Broadcast.MAX_FRAME_BYTES + PART_OVERHEAD ? null : part;
         }

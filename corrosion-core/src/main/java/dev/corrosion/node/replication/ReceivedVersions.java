@@ -11,9 +11,22 @@ import org.jspecify.annotations.Nullable;
  * @param from the peer
  * @param message changes, empty versions or a head
  * @param horizon horizon of this node when it requested them; null if they arrived without a request
+ * @param task number of the fetch that requested them
+ * @param confirmable whether the peer can be asked about incomplete rows, which earlier releases cannot
  */
 public record ReceivedVersions(
-        ActorId from, Message message, @Nullable Horizon horizon) {
+        ActorId from, Message message, @Nullable Horizon horizon, long task, boolean confirmable)
+        implements ApplyEvent {
+
+    /** Creates a message that does not belong to a fetch. */
+    public ReceivedVersions(ActorId from, Message message, @Nullable Horizon horizon) {
+        this(from, message, horizon, 0, true);
+    }
+
+    /** Returns a piece of this message with the same origin. */
+    ReceivedVersions with(Message piece) {
+        return new ReceivedVersions(from, piece, horizon, task, confirmable);
+    }
 
     boolean fetched() {
         return horizon != null;

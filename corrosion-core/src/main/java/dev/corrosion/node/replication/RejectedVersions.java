@@ -48,6 +48,10 @@ final class RejectedVersions {
         return !known.contains(version);
     }
 
+    synchronized RangeSet of(ActorId actor) {
+        return versions.getOrDefault(actor, RangeSet.EMPTY);
+    }
+
     /** Forgets all versions. */
     synchronized void clear() {
         versions.clear();

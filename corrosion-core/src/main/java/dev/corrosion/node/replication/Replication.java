@@ -7,6 +7,7 @@ import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.protocol.VersionPart;
+import dev.corrosion.store.PreparedStatements;
 import dev.corrosion.subscription.Commit;
 import dev.corrosion.subscription.Subscriptions;
 import java.time.Duration;
@@ -62,6 +63,11 @@ public final class Replication {
                 new ApplierListener(),
                 admitted,
                 context.clock());
+        applier.holdBack().update(context.database().<HoldBackStatus.Incomplete>read(connection -> {
+            try (PreparedStatements statements = new PreparedStatements(connection)) {
+                return HoldBackStatus.Incomplete.read(statements);
+            }
+        }));
         this.queue = new ApplyQueue(
                 context.database(),
                 applier,

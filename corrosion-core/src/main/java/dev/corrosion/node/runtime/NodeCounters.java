@@ -19,6 +19,8 @@ public final class NodeCounters {
     public final LongAdder writesFailed =
             counter("corrosion.writes.failed", "Local transactions that failed or were refused");
     public final LongAdder versionsApplied = counter("corrosion.versions.applied", "Remote versions applied");
+    public final LongAdder versionsOutOfOrder =
+            counter("corrosion.versions.out.of.order", "Remote versions applied without others that should come first");
     public final LongAdder changesApplied = counter("corrosion.changes.applied", "Remote changes applied");
     public final LongAdder batchesApplied =
             counter("corrosion.apply.batches", "Transactions that applied remote versions");

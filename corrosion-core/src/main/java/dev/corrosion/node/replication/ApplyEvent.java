@@ -1,0 +1,38 @@
+package dev.corrosion.node.replication;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.crdt.IncompleteRow;
+import dev.corrosion.ledger.RangeSet;
+import java.util.List;
+import java.util.Map;
+
+/** Entry of the {@link ApplyQueue}. */
+public sealed interface ApplyEvent
+        permits ReceivedVersions,
+                ApplyEvent.Compared,
+                ApplyEvent.FetchFailed,
+                ApplyEvent.PeerGone,
+                ApplyEvent.RowsChecked,
+                ApplyEvent.Tick {
+
+    /**
+     * A peer has shown its ledger, after it has sent the versions of a fetch or without one.
+     *
+     * @param task number of the fetch, or of the comparison
+     * @param needed versions without which this node does not have all that the peer showed
+     * @param consistent whether the peer had everything that its versions depend on
+     */
+    record Compared(long task, ActorId peer, Map<ActorId, RangeSet> needed, boolean consistent) implements ApplyEvent {}
+
+    /** A fetch has failed or was cancelled, so nobody knows what its versions depend on. */
+    record FetchFailed(long task) implements ApplyEvent {}
+
+    /** A member is down or has left. */
+    record PeerGone(ActorId peer) implements ApplyEvent {}
+
+    /** A peer has said for each of these rows whether it is whole. */
+    record RowsChecked(List<IncompleteRow> rows, List<Boolean> whole) implements ApplyEvent {}
+
+    /** Time has passed, or the database was replaced, while versions may be held back. */
+    record Tick() implements ApplyEvent {}
+}

@@ -1,0 +1,212 @@
+package dev.corrosion.node.replication;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.Timing;
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.IncompleteRow;
+import dev.corrosion.crdt.IncompleteRows;
+import dev.corrosion.crdt.IncompleteRows.Evidence;
+import dev.corrosion.crdt.MergeException;
+import dev.corrosion.crdt.Replica;
+import dev.corrosion.ledger.ActorVersions;
+import dev.corrosion.ledger.Ledger;
+import dev.corrosion.ledger.PartialVersions;
+import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.ledger.VersionRange;
+import dev.corrosion.protocol.Changes;
+import dev.corrosion.protocol.VersionId;
+import dev.corrosion.protocol.VersionPart;
+import dev.corrosion.protocol.Wire;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One SQLite transaction that merges remote versions and enters them into the ledger. On the writer thread. */
+final class ApplyTransaction implements HoldBackQueue.Target {
+
+    private static final Logger log = LoggerFactory.getLogger(ApplyTransaction.class);
+
+    /** Commit time of a version in milliseconds since 1970, by the clock of its author. */
+    record Authored(long millis, Timing path) {}
+
+    private interface Step {
+        void run() throws SQLException;
+    }
+
+    final Ledger.Update update;
+    final IncompleteRows incomplete;
+    final Set<String> tables = new HashSet<>();
+
+    /** Versions that were applied, or of which incomplete rows have become visible. */
+    final Map<ActorId, List<VersionRange>> applied = new LinkedHashMap<>();
+
+    final Map<VersionId, MergeException> rejected = new LinkedHashMap<>();
+    final List<Authored> authored = new ArrayList<>();
+    long versions;
+    long outOfOrder;
+    long changes;
+
+    private final Connection connection;
+    private final Replica replica;
+    private final Ledger ledger;
+    private final RejectedVersions rejections;
+
+    private final boolean savepoints;
+    private final Set<VersionId> revealed = new LinkedHashSet<>();
+
+    /** @param savepoints whether a version that does not fit is left out; otherwise it fails the transaction */
+    ApplyTransaction(
+            Connection connection, Replica replica, Ledger ledger, RejectedVersions rejections, boolean savepoints)
+            throws SQLException {
+        this.connection = connection;
+        this.replica = replica;
+        this.ledger = ledger;
+        this.update = ledger.update();
+        this.incomplete = replica.incompleteRows(connection);
+        this.rejections = rejections;
+        this.savepoints = savepoints;
+    }
+
+    @Override
+    public ActorVersions applied(ActorId actor) {
+        return update.of(actor);
+    }
+
+    @Override
+    public RangeSet rejected(ActorId actor) {
+        return rejections.of(actor);
+    }
+
+    @Override
+    public boolean lacksInsert(PendingVersion version) throws SQLException {
+        return version.part != null && incomplete.lacksInsert(version.part.changes(), version.evidence());
+    }
+
+    @Override
+    public void apply(PendingVersion version, Evidence evidence, boolean inOrder) throws SQLException {
+        VersionPart part = version.part;
+
+        if (part != null) {
+            // With savepoints, a version on which the evidence rests may turn out not to fit.
+            if (update.of(version.actor).contains(part.version())
+                    || !merge(part, savepoints ? version.evidence() : evidence)) {
+                return;
+            }
+            versions++;
+            outOfOrder += inOrder ? 0 : 1;
+            authored(version.received, part);
+        }
+        if (mayHaveParts(version)) {
+            PartialVersions.remove(connection, version.actor, version.range.first(), version.range.last());
+        }
+        update.applied(version.actor, version.range.first(), version.range.last());
+        applied.computeIfAbsent(version.actor, actor -> new ArrayList<>()).add(version.range);
+    }
+
+    private boolean mayHaveParts(PendingVersion version) throws SQLException {
+        return (version.received.fetched()
+                        || version.range.first() <= ledger.of(version.actor).head())
+                && PartialVersions.exist(replica.statements());
+    }
+
+    /** Returns whether the version fits. */
+    private boolean merge(VersionPart part, Evidence evidence) throws SQLException {
+        if (!part.isWhole() && !PartialVersions.isWhole(connection, part.actor(), part.version())) {
+            return false; // another copy of it was rejected
+        }
+        MergeException failure = attempt(() -> {
+            if (part.isWhole()) {
+                mergePart(part, evidence);
+            } else {
+                PartialVersions.read(connection, part.actor(), part.version(), bytes -> {
+                    for (VersionPart stored : ((Changes) Wire.decode(bytes)).parts()) {
+                        mergePart(stored, evidence);
+                    }
+                });
+            }
+        });
+        if (failure != null) {
+            // Its parts go, since the next request may find the offending cell overwritten.
+            PartialVersions.remove(connection, part.actor(), part.version(), part.version());
+            rejected.put(new VersionId(part.actor(), part.version()), failure);
+        }
+        return failure == null;
+    }
+
+    private void mergePart(VersionPart part, Evidence evidence) throws SQLException {
+        List<Change> whole = incomplete.admit(part.changes(), evidence);
+        tables.addAll(replica.applyVersions(connection, whole).tables());
+        changes += part.changes().size();
+        if (incomplete.hasChanged()) {
+            noteRevealed(whole);
+        }
+    }
+
+    /** Merges the incomplete rows that have turned out to be whole. */
+    void release(ApplyEvent.RowsChecked checked) throws SQLException {
+        for (int i = 0; i < checked.rows().size(); i++) {
+            IncompleteRow row = checked.rows().get(i);
+            boolean confirmed = checked.whole().get(i);
+            MergeException failure = attempt(() -> {
+                List<Change> stored = incomplete.release(row, confirmed);
+                tables.addAll(replica.applyVersions(connection, stored).tables());
+                noteRevealed(stored);
+            });
+            if (failure != null) {
+                log.debug("A row stays incomplete: {}", failure.toString());
+            }
+        }
+    }
+
+    /** Subscriptions find changed rows by their versions, which for these may have been applied long ago. */
+    private void noteRevealed(List<Change> merged) {
+        for (Change change : merged) {
+            long version = change.dbVersion();
+            if (update.of(change.site()).contains(version) && revealed.add(new VersionId(change.site(), version))) {
+                applied.computeIfAbsent(change.site(), actor -> new ArrayList<>())
+                        .add(new VersionRange(version, version));
+            }
+        }
+    }
+
+    /** Returns why the step was undone, or null. */
+    private @Nullable MergeException attempt(Step step) throws SQLException {
+        if (!savepoints) {
+            step.run();
+            return null;
+        }
+        MergeException failure = null;
+        replica.statements().get("SAVEPOINT __corrosion_version").execute();
+        try {
+            step.run();
+        } catch (MergeException e) {
+            replica.statements().get("ROLLBACK TO __corrosion_version").execute();
+            replica.mergeUndone();
+            failure = e;
+        }
+        replica.statements().get("RELEASE __corrosion_version").execute();
+        return failure;
+    }
+
+    /** Reads the commit time. It is a number if the author is such a node, and any text otherwise. */
+    private void authored(ReceivedVersions received, VersionPart part) {
+        if (!part.changes().isEmpty()) {
+            String at = part.changes().get(0).ts();
+            try {
+                Timing path = received.fetched() ? Timing.REPLICATION_FETCHED : Timing.REPLICATION_PUSHED;
+                authored.add(new Authored(Long.parseLong(at), path));
+            } catch (NumberFormatException e) {
+                log.trace("A version has no commit time: {}", at);
+            }
+        }
+    }
+}

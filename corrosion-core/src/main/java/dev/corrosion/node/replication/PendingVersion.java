@@ -1,0 +1,67 @@
+package dev.corrosion.node.replication;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.crdt.IncompleteRows;
+import dev.corrosion.ledger.VersionRange;
+import dev.corrosion.protocol.Changes;
+import dev.corrosion.protocol.EmptyVersions;
+import dev.corrosion.protocol.VersionPart;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A version that has arrived completely and is not applied yet, or a range of empty ones. Equal to itself only. */
+final class PendingVersion {
+
+    /** Tables of the service catalogue, whose changes must not wait for long. */
+    private static final Set<String> CATALOGUE = Set.of("services", "checks", "machines");
+
+    final ActorId actor;
+    final VersionRange range;
+
+    /** The whole version, or the part that has completed those on disk; null for empty versions. */
+    final @Nullable VersionPart part;
+
+    /** The message, reduced to this version. */
+    final ReceivedVersions received;
+
+    /** Time of its arrival, by the clock of {@link HoldBackQueue}. */
+    final long since;
+
+    final long bytes;
+
+    PendingVersion(ReceivedVersions received, VersionPart part, long since) {
+        this(
+                received.with(new Changes(List.of(part))),
+                part.actor(),
+                new VersionRange(part.version(), part.version()),
+                part,
+                since);
+    }
+
+    PendingVersion(ReceivedVersions received, ActorId actor, VersionRange empty, long since) {
+        this(received.with(new EmptyVersions(actor, List.of(empty))), actor, empty, null, since);
+    }
+
+    private PendingVersion(
+            ReceivedVersions received, ActorId actor, VersionRange range, @Nullable VersionPart part, long since) {
+        this.received = received;
+        this.actor = actor;
+        this.range = range;
+        this.part = part;
+        this.since = since;
+        this.bytes = ApplyQueue.bytes(received.message());
+    }
+
+    boolean changesCatalogue() {
+        return part != null && part.changes().stream().anyMatch(change -> CATALOGUE.contains(change.table()));
+    }
+
+    /** Returns what this version alone says about its rows. */
+    IncompleteRows.Evidence evidence() {
+        if (received.fetched()) {
+            return received.confirmable() ? IncompleteRows.Evidence.NONE : IncompleteRows.Evidence.WHOLE;
+        }
+        return part != null && part.fillsCells() ? IncompleteRows.Evidence.NONE : IncompleteRows.Evidence.ORIGINAL;
+    }
+}
