@@ -1,6 +1,7 @@
 package dev.corrosion.crdt;
 
 import dev.corrosion.store.PreparedStatements;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -74,15 +75,36 @@ public final class IncompleteRows {
             return false;
         }
         for (List<Change> row : byRow(version)) {
-            UserTable table = catalog.writable(statements, row.get(0).table());
-            if (table != null
-                    && !isProven(row, evidence)
-                    && (!missing(table.columns(), row).isEmpty() || DeferredChanges.exist(statements, table.name()))
-                    && creates(table, row)) {
+            if (!isProven(row, evidence) && isUnknown(row)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean isUnknown(List<Change> row) throws SQLException {
+        String name = row.get(0).table();
+        UserTable table = catalog.writable(statements, name);
+        if (table == null) {
+            return life(DeferredChanges.ofRow(statements, name, row.get(0).pk())) < life(row);
+        }
+        // Changes of all columns need no insert, unless other nodes have more columns.
+        return (!missing(table.columns(), row).isEmpty() || DeferredChanges.exist(statements, name))
+                && creates(table, row);
+    }
+
+    /** Admits changes read from another database, which knows which of their rows are whole. */
+    public List<Change> admitFrom(Connection source, List<Change> changes) throws SQLException {
+        List<Change> admitted = new ArrayList<>(changes.size());
+        try (PreparedStatements there = new PreparedStatements(source)) {
+            for (List<Change> row : byRow(changes)) {
+                Change first = row.get(0);
+                boolean incomplete =
+                        contains(there, first.table(), first.pk()) || contains(statements, first.table(), first.pk());
+                admitted.addAll(admit(row, incomplete ? Evidence.NONE : Evidence.WHOLE));
+            }
+        }
+        return admitted;
     }
 
     /**

@@ -538,7 +538,10 @@ public final class Replica implements ConnectionSetup {
         PreparedStatements prepared = statements(connection);
         byte[] key = new byte[0];
         for (List<Change> row = DeferredChanges.next(prepared, table.name(), key); !row.isEmpty(); ) {
+            boolean incomplete =
+                    IncompleteRows.contains(prepared, table.name(), row.get(0).pk());
             List<Change> known = row.stream()
+                    .filter(change -> !incomplete)
                     .filter(change -> change.isSentinel() || table.columns().contains(change.cid()))
                     .toList();
             try {

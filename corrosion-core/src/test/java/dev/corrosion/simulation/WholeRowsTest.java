@@ -8,6 +8,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.WriteResult;
+import dev.corrosion.crdt.Replica;
 import dev.corrosion.feature.Software;
 import dev.corrosion.protocol.Changes;
 import dev.corrosion.protocol.VersionId;
@@ -54,7 +55,7 @@ class WholeRowsTest {
             Duration.ofHours(1),
             SNAPSHOT_VERSIONS,
             Long.MAX_VALUE,
-            0,
+            Replica.MAX_SKIPPED_VERSIONS,
             CorrosionOptions.DEFAULT_MAX_BYTES_PER_SECOND,
             0);
 
@@ -194,7 +195,7 @@ class WholeRowsTest {
 
         withheld.clear();
         awaitRows("lines", 1, 7);
-        assertHealthy();
+        assertThat(status().warnings()).isEmpty();
     }
 
     @Test
@@ -245,12 +246,11 @@ class WholeRowsTest {
         reader.crash(1);
         other.wipe();
         other.start();
-        for (int id = 0; id < SNAPSHOT_VERSIONS + 100; id++) {
-            other.process()
-                    .node()
-                    .write(List.of(Statement.of("INSERT OR REPLACE INTO services VALUES (1, 'a', ?)", id)));
-            world.run(Duration.ofMillis(id % 100 == 0 ? 50 : 0));
+        for (int crash = 0; crash < 2; crash++) { // each skips many versions
+            other.crash(1);
+            other.start();
         }
+        write(other, "INSERT INTO services VALUES (1, 'a', 'UP')");
         reader.start();
         run(10);
 

@@ -29,6 +29,7 @@ import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.ProtocolException;
 import dev.corrosion.protocol.SyncFetch;
 import dev.corrosion.protocol.VersionHead;
+import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.sync.SyncEffect;
 import dev.corrosion.sync.SyncEvent;
@@ -38,6 +39,7 @@ import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -58,6 +60,9 @@ import org.slf4j.LoggerFactory;
 public final class SyncClient {
 
     private static final Logger log = LoggerFactory.getLogger(SyncClient.class);
+
+    /** Time in which another member may deliver what the write rules have refused from one. */
+    private static final Duration FORBIDDEN_WAIT = Duration.ofSeconds(2);
 
     private final ActorId self;
     private final EventLoop loop;
@@ -361,12 +366,32 @@ public final class SyncClient {
         public CompletionStage<?> onFrame(byte[] frame) {
             Message message = Wire.decode(frame);
             if (message instanceof Changes changes) {
-                return take(guard.admitted(Objects.requireNonNull(answering), changes));
+                Changes admitted = guard.admitted(Objects.requireNonNull(answering), changes);
+                List<VersionPart> left = admitted == null ? List.of() : admitted.parts();
+                if (left.size() < changes.parts().size()) {
+                    loop.execute(() -> VersionSets.minus(numbers(changes.parts()), numbers(left))
+                            .forEach(this::forbidden));
+                }
+                return take(admitted);
             }
             if (message instanceof EmptyVersions) {
                 return take(message);
             }
             throw new ProtocolException("not a reply to a fetch: " + message);
+        }
+
+        private static Map<ActorId, RangeSet> numbers(List<VersionPart> parts) {
+            Map<ActorId, RangeSet> numbers = new TreeMap<>();
+            parts.forEach(part ->
+                    numbers.merge(part.actor(), RangeSet.EMPTY.plus(part.version(), part.version()), RangeSet::plus));
+            return numbers;
+        }
+
+        /** Shortens the wait for versions that the peer may not deliver, unless their author can be asked instead. */
+        private void forbidden(ActorId author, RangeSet versions) {
+            if (author.equals(fetch.peer()) || !present.contains(author)) {
+                loop.schedule(FORBIDDEN_WAIT, () -> queue.submit(new ApplyEvent.Forbidden(author, versions)));
+            }
         }
 
         /** @param message null if the peer may not deliver any of it; the response continues */

@@ -153,6 +153,8 @@ public final class Applier {
                 holdBack.failed(fetch.task());
             } else if (event instanceof ApplyEvent.PeerGone gone) {
                 holdBack.gone(gone.peer());
+            } else if (event instanceof ApplyEvent.Forbidden forbidden) {
+                holdBack.giveUp(forbidden.author(), forbidden.versions());
             } else if (event instanceof ApplyEvent.RowsChecked checked) {
                 transaction.release(checked);
             }

@@ -12,6 +12,7 @@ public sealed interface ApplyEvent
                 ApplyEvent.Compared,
                 ApplyEvent.FetchFailed,
                 ApplyEvent.PeerGone,
+                ApplyEvent.Forbidden,
                 ApplyEvent.RowsChecked,
                 ApplyEvent.Tick {
 
@@ -26,6 +27,9 @@ public sealed interface ApplyEvent
 
     /** A fetch has failed or was cancelled, so nobody knows what its versions depend on. */
     record FetchFailed(long task) implements ApplyEvent {}
+
+    /** The write rules have refused these versions, and their author cannot deliver them. */
+    record Forbidden(ActorId author, RangeSet versions) implements ApplyEvent {}
 
     /** A member is down or has left. */
     record PeerGone(ActorId peer) implements ApplyEvent {}

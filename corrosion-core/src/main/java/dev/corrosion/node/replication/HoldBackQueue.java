@@ -184,6 +184,13 @@ final class HoldBackQueue {
         return peers;
     }
 
+    /** Stops waiting for these versions. */
+    void giveUp(ActorId actor, RangeSet versions) {
+        if (overdue.getOrDefault(actor, RangeSet.EMPTY).ranges().size() < RejectedVersions.MAX_RANGES) {
+            overdue.merge(actor, versions, RangeSet::plus);
+        }
+    }
+
     /** Drops all fetched versions. */
     void dropFetched() {
         List.copyOf(fetches.keySet()).forEach(this::failed);

@@ -139,6 +139,6 @@ public final class HoldBackStatus {
                 .collect(Collectors.joining(", "));
         return VersionSets.size(missing) + " versions of " + actors + (missing.size() > MAX_NAMED ? " and others" : "")
                 + " did not arrive in time, so later transactions are applied out of order. They are still"
-                + " requested: check that a member which has them is reachable";
+                + " requested: check that a member has them, is reachable, and is allowed by the write rules";
     }
 }

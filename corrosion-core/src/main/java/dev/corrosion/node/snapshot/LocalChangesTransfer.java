@@ -154,7 +154,10 @@ public final class LocalChangesTransfer {
             return true;
         }
         try {
-            copy.replica().mergeVersions(connection, changes);
+            copy.replica()
+                    .mergeVersions(
+                            connection,
+                            copy.replica().incompleteRows(connection).admitFrom(live, changes));
             return true;
         } catch (MergeException e) {
             leftOut += changes.size();
