@@ -8,6 +8,9 @@ interface Invariant {
 
     default void started(NodeRun process) {}
 
+    /** Called before a node stops or is killed, while it can still be asked. */
+    default void stopping(NodeRun process) {}
+
     default void stopped(NodeRun process) {}
 
     /** Called when a node has given a message to the network. */

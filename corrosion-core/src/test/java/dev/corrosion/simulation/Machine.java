@@ -41,6 +41,11 @@ final class Machine {
     /** Schema with which its node starts. */
     String schema = World.SCHEMA;
 
+    boolean allowDestructive;
+
+    /** Seed nodes of its node; null for the first machines of the world. */
+    @Nullable List<String> seeds;
+
     /** Software that its node announces. */
     Software software = Software.current();
 
@@ -112,6 +117,7 @@ final class Machine {
             isLeaving = true;
             leaving.node().leave().thenRun(() -> {
                 if (process == leaving) {
+                    world.stopping(leaving);
                     leaving.stop();
                     process = null;
                     isLeaving = false;
@@ -126,6 +132,7 @@ final class Machine {
         NodeRun dying = process;
         if (dying != null) {
             world.log.note(this + " crashes");
+            world.stopping(dying);
             process = null;
             isLeaving = false;
             dying.crash(kept);

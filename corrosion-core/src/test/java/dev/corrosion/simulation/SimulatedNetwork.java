@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.feature.Software;
+import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.Credentials;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.ExchangeResponder;
@@ -141,6 +142,11 @@ final class SimulatedNetwork {
         }
 
         @Override
+        public CompletableFuture<Contact> probe(InetSocketAddress to) {
+            return CompletableFuture.completedFuture(to.equals(address()) ? Contact.SELF : Contact.ANSWERED);
+        }
+
+        @Override
         public InetSocketAddress address() {
             return address;
         }
@@ -212,6 +218,10 @@ final class SimulatedNetwork {
 
         @Override
         public void exchange(InetSocketAddress to, Payload message, ExchangeHandler handler) {
+            if (to.equals(address)) { // as with QUIC; the address may be that of a member which this node has replaced
+                tell(listener -> handler.onFailure(new IOException("a node does not connect to itself")));
+                return;
+            }
             byte[] request = message.encodedFor(softwareAt(to));
             if (request == null) {
                 tell(listener -> handler.onFailure(new IOException("the peer does not understand the request")));

@@ -1,6 +1,9 @@
 package dev.corrosion.simulation;
 
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.MembershipOptions;
+import dev.corrosion.Statement;
+import dev.corrosion.WriteResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -10,8 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +45,9 @@ final class World {
     final SimulatedNetwork network;
     final List<Machine> machines = new ArrayList<>();
     final History history = new History(this);
+
+    /** Options of the nodes that start from now on. */
+    MembershipOptions membership = MembershipOptions.builder().build();
 
     private final Settings settings;
     private final Path directory;
@@ -92,7 +100,9 @@ final class World {
         return machine.options()
                 .schema(machine.schema)
                 .region("region" + machine.number % settings.regions())
-                .bootstrap(seeds)
+                .bootstrap(Objects.requireNonNullElse(machine.seeds, seeds))
+                .membership(membership)
+                .allowDestructiveSchema(machine.allowDestructive)
                 .syncInterval(settings.syncInterval())
                 .tombstoneRetention(settings.retention())
                 .verifyInterval(settings.verifyInterval())
@@ -117,6 +127,10 @@ final class World {
 
     void started(NodeRun process) {
         invariants.forEach(invariant -> invariant.started(process));
+    }
+
+    void stopping(NodeRun process) {
+        invariants.forEach(invariant -> invariant.stopping(process));
     }
 
     void stopped(NodeRun process) {
@@ -159,6 +173,28 @@ final class World {
             checks.run();
         } catch (AssertionError e) {
             violated(e); // not thrown, since the calling code of the node might handle it
+        }
+    }
+
+    /** Breaks all links of a machine. */
+    void cutOff(Machine machine) {
+        log.note(machine + " is cut off");
+        for (Machine other : machines) {
+            if (other != machine) {
+                links.change(machine.address, other.address, Link::broken);
+                links.change(other.address, machine.address, Link::broken);
+            }
+        }
+    }
+
+    /** Runs each statement as a transaction, and advances the time until it is acknowledged. */
+    void write(Machine machine, String... statements) {
+        for (String sql : statements) {
+            CompletableFuture<WriteResult> result = machine.process().node().write(List.of(Statement.of(sql)));
+            if (!runUntil(result::isDone, Duration.ofMinutes(1))) {
+                throw new AssertionError(machine + " does not answer " + sql);
+            }
+            result.join();
         }
     }
 

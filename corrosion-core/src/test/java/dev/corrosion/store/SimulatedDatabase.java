@@ -247,6 +247,18 @@ public final class SimulatedDatabase implements Database {
         }
     }
 
+    /** Returns the number of pages that are not free. */
+    public long usedPages() {
+        try (Statement statement = connection.createStatement();
+                ResultSet pages = statement.executeQuery(
+                        "SELECT page_count - freelist_count FROM pragma_page_count(), pragma_freelist_count()")) {
+            pages.next();
+            return pages.getLong(1);
+        } catch (SQLException e) {
+            throw new CorrosionException("cannot count the pages of " + file, e);
+        }
+    }
+
     /** Returns the writer connection, for operations that the product never performs. */
     public Connection backdoor() {
         return connection;

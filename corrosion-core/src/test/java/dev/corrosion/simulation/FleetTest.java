@@ -1,0 +1,57 @@
+package dev.corrosion.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.corrosion.query.Seeds;
+import java.nio.file.Path;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Fleets of different applications. {@code -Dsimulation.seeds=FROM..TO} selects the seeds, each of which is a test of
+ * its own; {@code -Dsimulation.trace=true} prints all events.
+ */
+@ExtendWith(LogsDisabled.class)
+class FleetTest {
+
+    private final Path directory;
+
+    FleetTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+        this.directory = directory;
+    }
+
+    static LongStream fewSeeds() {
+        return Seeds.few("simulation", 1, 2, 3);
+    }
+
+    static LongStream manySeeds() {
+        return Seeds.few("simulation", LongStream.rangeClosed(4, 35).toArray());
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("fewSeeds")
+    void keepsItsGuarantees(long seed) {
+        run(seed);
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("manySeeds")
+    void keepsItsGuaranteesWithManySeeds(long seed) {
+        run(seed);
+    }
+
+    private void run(long seed) {
+        FleetScenario.Report report = FleetScenario.run(
+                seed, directory, PlantedBug.NONE, Boolean.getBoolean("simulation.trace") ? System.out::println : null);
+        System.out.println("fleet: " + report.summary());
+        report.findings()
+                .forEach(
+                        (check, what) -> System.out.println("fleet: seed " + seed + " violates " + check + " " + what));
+        assertThat(report.findings()).as("seed %d", seed).isEmpty();
+    }
+}
