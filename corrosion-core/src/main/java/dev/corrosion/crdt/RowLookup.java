@@ -2,85 +2,169 @@ package dev.corrosion.crdt;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up single rows of a replicated table. On any connection. */
-public final class RowLookup {
+/** Looks up single rows with their records, also those of parked columns and tables (A2). On any connection. */
+public final class RowLookup implements AutoCloseable {
 
-    private final Connection connection;
-    private final ReplicatedTable table;
-    private final ClockTables clock;
+    private static final String ACTOR = "(SELECT a.actor FROM __corrosion_actor a WHERE a.id = r.actor)";
+
+    private final PreparedStatements statements;
+    private final List<ReplicatedTable> tables;
+
+    /** Transaction that has left a record. */
+    public record Origin(ActorId actor, long version) {}
 
     /**
-     * Record of a row.
+     * Latest life of a row.
      *
-     * @param actor author of the row; null if everything has been overwritten since
-     * @param version version of the author
-     * @param lives whether the row exists
+     * @param cl causal length; 0 if the row is unknown
+     * @param creation transaction that began this life; null if the records do not tell any more
+     * @param writers transactions that have written its cells last
+     * @param values values of the cells that have been written, by column
      */
-    public record Found(@Nullable ActorId actor, long version, boolean lives) {}
+    public record Found(long cl, @Nullable Origin creation, Set<Origin> writers, Map<String, @Nullable Object> values) {
 
-    public RowLookup(Connection connection, ReplicatedTable table) {
-        this.connection = connection;
-        this.table = table;
-        this.clock = new ClockTables(table);
-    }
-
-    /** Returns the record of the row with this packed key, or null. */
-    public @Nullable Found find(byte[] pk) throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement("SELECT (SELECT a.actor FROM __corrosion_actor a"
-                + " WHERE a.id = r.actor), r.version, r.cl FROM " + clock.rows() + " r WHERE " + clock.isKey("r."))) {
-            bind(select, 1, PackedKey.unpack(pk));
-            try (ResultSet row = select.executeQuery()) {
-                if (!row.next()) {
-                    return null;
-                }
-                byte[] actor = row.getBytes(1);
-                return new Found(actor == null ? null : ActorId.of(actor), row.getLong(2), row.getLong(3) % 2 == 1);
-            }
+        public boolean lives() {
+            return cl % 2 == 1;
         }
     }
 
-    /** Copies the row with this packed key into the same table of another database, as far as that has its columns. */
-    public void copyTo(Connection target, ReplicatedTable there, byte[] pk) throws SQLException {
-        List<String> columns = Stream.concat(table.key().stream(), table.columns().stream())
-                .filter(column ->
-                        there.key().contains(column) || there.columns().contains(column))
-                .toList();
-        String names = columns.stream().map(Sql::name).collect(Collectors.joining(", "));
-        String key =
+    /** Collects the records of a row. */
+    private static final class Life {
+        long cl;
+
+        @Nullable Origin creation;
+
+        final Set<Origin> writers = new HashSet<>();
+        final Map<String, @Nullable Object> values = new LinkedHashMap<>();
+    }
+
+    public RowLookup(Connection connection, List<ReplicatedTable> tables) {
+        this.statements = new PreparedStatements(connection);
+        this.tables = tables;
+    }
+
+    /** Returns what the database has of the row with this packed key. */
+    public Found find(String table, byte[] pk) throws SQLException {
+        Life life = new Life();
+        List<@Nullable Object> key = PackedKey.unpack(pk);
+        Optional<ReplicatedTable> known = ReplicatedTable.find(tables, table);
+        if (known.isPresent() && known.get().key().size() == key.size()) {
+            Set<Integer> written = readClocks(new ClockTables(known.get()), key, life);
+            readValues(known.get(), key, written, life);
+        }
+        life = withParked(table, pk, life);
+        return new Found(life.cl, life.creation, life.writers, life.values);
+    }
+
+    /** Returns the numbers of the columns that have a record. */
+    private Set<Integer> readClocks(ClockTables clock, List<@Nullable Object> key, Life life) throws SQLException {
+        Set<Integer> written = new HashSet<>();
+        String where = " r WHERE " + clock.isKey("r.");
+        try (ResultSet row = query("SELECT " + ACTOR + ", version, cl, n, cv FROM " + clock.rows() + where, key)) {
+            if (!row.next()) {
+                return written;
+            }
+            life.cl = row.getLong(3);
+            int cells = row.getInt(4);
+            IntStream.range(0, cells).forEach(written::add);
+            if (row.getBytes(1) != null) {
+                life.writers.add(origin(row));
+                // Local updates leave this stamp alone, but a merge may put that of an update in its place.
+                if (cells == 0 || life.cl > 1 || row.getLong(5) == 1) {
+                    life.creation = origin(row);
+                }
+            }
+        }
+        try (ResultSet row = query("SELECT " + ACTOR + ", version, col FROM " + clock.cells() + where, key)) {
+            while (row.next()) {
+                if (row.getInt(3) == ClockTables.SENTINEL) {
+                    life.creation = origin(row);
+                } else {
+                    written.add(row.getInt(3));
+                    life.writers.add(origin(row));
+                }
+            }
+        }
+        return written;
+    }
+
+    private void readValues(ReplicatedTable table, List<@Nullable Object> key, Set<Integer> written, Life life)
+            throws SQLException {
+        if (written.isEmpty() || table.columns().isEmpty()) {
+            return;
+        }
+        String isKey =
                 table.key().stream().map(column -> Sql.name(column) + " = ?").collect(Collectors.joining(" AND "));
-        List<@Nullable Object> values = new ArrayList<>();
-        try (PreparedStatement select =
-                connection.prepareStatement("SELECT " + names + " FROM " + Sql.name(table.name()) + " WHERE " + key)) {
-            bind(select, 1, PackedKey.unpack(pk));
-            try (ResultSet row = select.executeQuery()) {
-                if (!row.next()) {
-                    return;
-                }
-                for (int i = 1; i <= columns.size(); i++) {
-                    values.add(SqlValues.read(row, i));
+        try (ResultSet row = query(
+                "SELECT " + Sql.names(table.columns()) + " FROM " + Sql.name(table.name()) + " WHERE " + isKey, key)) {
+            if (row.next()) {
+                for (int i = 0; i < table.columns().size(); i++) {
+                    if (written.contains(table.columnIds().get(i))) {
+                        life.values.put(table.columns().get(i), SqlValues.read(row, i + 1));
+                    }
                 }
             }
         }
-        try (PreparedStatement insert = target.prepareStatement("INSERT INTO " + Sql.name(there.name()) + " (" + names
-                + ") VALUES (" + Sql.placeholders(columns.size()) + ")")) {
-            bind(insert, 1, values);
-            insert.executeUpdate();
-        }
     }
 
-    private static void bind(PreparedStatement statement, int from, List<@Nullable Object> values) throws SQLException {
-        for (int i = 0; i < values.size(); i++) {
-            SqlValues.bind(statement, from + i, values.get(i));
+    private Life withParked(String table, byte[] pk, Life inTable) throws SQLException {
+        Life life = inTable;
+        try (ResultSet row = query(
+                "SELECT " + ACTOR + ", version, cl, cid, cv, val FROM " + DeferredChanges.TABLE
+                        + " r WHERE tbl = ? AND pk = ? ORDER BY cl, cid",
+                Arrays.asList(table, pk))) {
+            while (row.next()) {
+                if (row.getLong(3) > life.cl) {
+                    life = new Life();
+                    life.cl = row.getLong(3);
+                }
+                if (row.getLong(3) < life.cl) {
+                    continue;
+                }
+                if (row.getString(4).equals(Change.SENTINEL)) {
+                    life.creation = origin(row);
+                } else {
+                    life.writers.add(origin(row));
+                    life.values.put(row.getString(4), SqlValues.read(row, 6));
+                    if (life != inTable && life.creation == null && row.getLong(5) == 1) {
+                        life.creation = origin(row);
+                    }
+                }
+            }
         }
+        return life;
+    }
+
+    private static Origin origin(ResultSet row) throws SQLException {
+        return new Origin(ActorId.of(row.getBytes(1)), row.getLong(2));
+    }
+
+    private ResultSet query(String sql, List<@Nullable Object> parameters) throws SQLException {
+        PreparedStatement select = statements.get(sql);
+        for (int i = 0; i < parameters.size(); i++) {
+            SqlValues.bind(select, i + 1, parameters.get(i));
+        }
+        return select.executeQuery();
+    }
+
+    @Override
+    public void close() throws SQLException {
+        statements.close();
     }
 }

@@ -25,6 +25,7 @@ import java.util.Set;
 public final class Tombstones {
 
     private static final String EPOCH_START = "epoch_start";
+    private static final String SERVED = "served";
 
     private static final List<String> TABLES = List.of(
             "__corrosion_horizon (actor BLOB PRIMARY KEY NOT NULL, version INTEGER NOT NULL)",
@@ -145,6 +146,16 @@ public final class Tombstones {
         for (Map.Entry<ActorId, Long> entry : epoch.passed().entrySet()) {
             put("INSERT INTO __corrosion_epoch VALUES (?, ?)", entry.getKey().bytes(), entry.getValue());
         }
+    }
+
+    /** Returns whether {@link #served} was ever called. */
+    public boolean hasServed() throws SQLException {
+        return InternalTables.meta(connection, SERVED) != null;
+    }
+
+    /** Records that a peer was allowed to fetch versions from this database. */
+    public void served() throws SQLException {
+        InternalTables.putMeta(connection, SERVED, 1);
     }
 
     private void put(String sql, Object key, long value) throws SQLException {

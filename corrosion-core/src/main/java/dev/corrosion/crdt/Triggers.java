@@ -173,28 +173,12 @@ final class Triggers {
                 + ", " + table.id() + ", c.column1), 0)" + countOnConflict();
     }
 
-    /** L2: the cell gets its own record. */
-    private String onUpdate(int column) {
-        String insert = insertCell() + "VALUES (" + changedCell(column) + ")" + countOnConflict();
-        return clock.width() == 1 ? onUpdateOfTheOnlyCell(column) : insert;
-    }
-
     /**
-     * If the row's stamp applies to this cell alone, it is updated in place, after the sentinel got its own record if
-     * it shared the stamp.
+     * L2: the cell gets its own record, even if it is the only one. The row's stamp goes on saying who has inserted it, see
+     * {@link RowLookup}.
      */
-    private String onUpdateOfTheOnlyCell(int column) {
-        String row = clock.rows();
-        String apart = "EXISTS (SELECT 1 FROM " + clock.cells() + " c WHERE " + clock.sameKey("c.", "NEW.")
-                + " AND c.col = " + table.columnIds().get(column) + ")";
-        return insertCell() + "SELECT " + clock.keys("r.") + ", " + ClockTables.SENTINEL
-                + ", r.cl, r.actor, r.version, r.seq - 1, r.ts FROM " + row + " r WHERE "
-                + clock.sameKey("r.", "NEW.") + " AND r.n = 1 AND r.cl > 1 ON CONFLICT DO NOTHING; "
-                + "UPDATE " + row + " SET cv = cv + 1, actor = " + self + ", version = " + VERSION + "(), seq = "
-                + seq(1) + ", ts = " + TS + "() WHERE " + clock.sameKey("", "NEW.") + " AND n = 1 AND NOT " + apart
-                + "; "
-                + insertCell() + "SELECT " + changedCell(column) + " WHERE " + apart + " OR NOT EXISTS (SELECT 1 FROM "
-                + row + " r WHERE " + clock.sameKey("r.", "NEW.") + " AND r.n = 1)" + countOnConflict();
+    private String onUpdate(int column) {
+        return insertCell() + "VALUES (" + changedCell(column) + ")" + countOnConflict();
     }
 
     /**

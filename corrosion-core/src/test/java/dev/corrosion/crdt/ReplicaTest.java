@@ -375,7 +375,7 @@ class ReplicaTest {
     }
 
     @Test
-    void keepsOneRecordForRowWithOneCell() throws SQLException {
+    void keepsRecordOfInsertWhenOnlyCellIsUpdated() throws SQLException {
         database.write(c -> {
                     run(c, "CREATE TABLE kv (k TEXT PRIMARY KEY NOT NULL, v)");
                     replica.adopt(c, "kv");
@@ -385,7 +385,8 @@ class ReplicaTest {
         write("INSERT INTO kv VALUES ('x', 1)");
         write("UPDATE kv SET v = 2", "UPDATE kv SET v = 3");
         assertThat(changes()).extracting(Change::colVersion).containsExactly(3L);
-        assertThat(count("__corrosion_2_cell")).isZero();
+        assertThat(count("__corrosion_2_row WHERE version = 1")).isOne();
+        assertThat(count("__corrosion_2_cell")).isOne();
         write("DELETE FROM kv");
         write("INSERT INTO kv VALUES ('x', 1)");
         write("UPDATE kv SET v = 2");

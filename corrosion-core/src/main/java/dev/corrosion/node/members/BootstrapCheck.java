@@ -30,6 +30,7 @@ final class BootstrapCheck {
     private final ActiveWarnings warnings;
     private long aloneSince;
     private long lastAsked;
+    private volatile boolean isOnlySeed;
 
     BootstrapCheck(EventLoop loop, Transport transport, SeedResolver seeds, ActiveWarnings warnings) {
         this.loop = loop;
@@ -49,11 +50,17 @@ final class BootstrapCheck {
         long now = loop.now();
         if (!alone) {
             aloneSince = now;
+            isOnlySeed = false;
             warnings.end(this);
         } else if (!seeds.isEmpty() && now - aloneSince >= PATIENCE && now - lastAsked >= INTERVAL) {
             lastAsked = now;
             ask(seeds.found(), now);
         }
+    }
+
+    /** Returns whether there are seed nodes that the last probe did not find to be this node. Any thread. */
+    boolean hasOtherSeeds() {
+        return !seeds.isEmpty() && !isOnlySeed;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a probe does not fail
@@ -62,6 +69,9 @@ final class BootstrapCheck {
                 found.addresses().stream().map(transport::probe).toList();
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenRun(() -> loop.execute(() -> {
+                    isOnlySeed = !answers.isEmpty()
+                            && found.unknown().isEmpty()
+                            && answers.stream().allMatch(answer -> answer.join() == Contact.SELF);
                     List<InetSocketAddress> silent = new ArrayList<>();
                     for (int i = 0; i < answers.size(); i++) {
                         Contact contact = answers.get(i).join();

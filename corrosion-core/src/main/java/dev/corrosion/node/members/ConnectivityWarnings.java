@@ -129,6 +129,10 @@ public final class ConnectivityWarnings {
         });
     }
 
+    boolean hasOtherSeeds() {
+        return bootstrap.hasOtherSeeds();
+    }
+
     /** Returns the current warnings for the status. Any thread. */
     public List<String> warnings() {
         return warnings.all();

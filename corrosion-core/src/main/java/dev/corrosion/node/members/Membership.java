@@ -248,6 +248,11 @@ public final class Membership implements MemberView {
         return self.region();
     }
 
+    @Override
+    public boolean hasOtherSeeds() {
+        return connectivity.hasOtherSeeds();
+    }
+
     /** Emits the members now and on every change. */
     public Flux<List<Member>> changes(Scheduler subscribers) {
         return published.asFlux().onBackpressureLatest().publishOn(subscribers, 1);

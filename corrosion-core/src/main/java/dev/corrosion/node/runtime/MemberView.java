@@ -29,6 +29,9 @@ public interface MemberView {
     /** Returns the region of this node, or an empty string if it is unknown. */
     String region();
 
+    /** Returns whether seed nodes are configured that are not known to be this node itself. */
+    boolean hasOtherSeeds();
+
     /** Registers a listener. Listeners are called in the order of their registration, which must end before the node starts. */
     void addListener(Listener listener);
 

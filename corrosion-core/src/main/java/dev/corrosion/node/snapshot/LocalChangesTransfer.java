@@ -4,9 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.ChangeReader;
-import dev.corrosion.crdt.LocalTransaction;
 import dev.corrosion.crdt.MergeException;
-import dev.corrosion.crdt.Replica;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.RowLookup;
 import dev.corrosion.ledger.ActorVersions;
@@ -17,15 +15,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +28,9 @@ import org.slf4j.LoggerFactory;
  * Transfers the local versions that a peer's snapshot lacks into that snapshot.
  *
  * <p>A node that has missed no deletion transfers every version unchanged. A node that may have missed some transfers
- * its own versions only, and of these what cannot undo a deletion: changes of rows that exist in the snapshot are
- * merged by their causal lengths; rows created in these versions are recorded again, above the floors, in one
+ * its own versions only, and of these what cannot undo a deletion: changes of rows that the snapshot knows, or that
+ * lie above its floors, are merged by their causal lengths;
+ * other rows created in these versions are recorded again, above the floors, in one
  * transaction of this node. Changes of older rows that the snapshot does not contain are dropped, because the rows were
  * deleted.
  */
@@ -48,10 +44,13 @@ public final class LocalChangesTransfer {
     private final List<ReplicatedTable> tables;
     private final ActorId self;
     private final SnapshotDatabase copy;
-    private final Set<Row> born = new LinkedHashSet<>();
+
+    /** Rows with own changes that the snapshot does not know, and whose tombstones it may have collected. */
+    private final Set<Row> unknown = new LinkedHashSet<>();
+
     private long leftOut;
 
-    private record Row(ReplicatedTable table, PackedPk pk) {}
+    private record Row(String table, PackedPk pk) {}
 
     /** Packed primary key with equality. */
     private record PackedPk(String hex) {
@@ -98,21 +97,39 @@ public final class LocalChangesTransfer {
         update.publish();
     }
 
-    /** Transfers own versions of a node that has missed deletions, inside a transaction of the snapshot. */
-    Result ownOnly(Connection connection, long ownHead, Instant now) throws SQLException {
+    /**
+     * Transfers own versions of a node that has missed deletions, inside a transaction of the snapshot.
+     *
+     * @param stranger whether this node and the peer's cluster have never exchanged anything, so that all its rows are new
+     */
+    Result ownOnly(Connection connection, long ownHead, boolean stranger, Instant now) throws SQLException {
         RangeSet unsent = new ActorVersions(ownHead, RangeSet.EMPTY).missingAt(copy.own());
-        for (VersionRange range : unsent.ranges()) {
-            eachVersion(self, range, changes -> merge(connection, admissible(changes, unsent)));
+        try (RowLookup there = new RowLookup(connection, copy.replica().tables())) {
+            for (VersionRange range : unsent.ranges()) {
+                eachVersion(self, range, changes -> merge(connection, admissible(changes, there)));
+            }
         }
-        Replica replica = copy.replica();
-        replica.begin(now);
-        for (Row row : born) {
-            ReplicatedTable there =
-                    ReplicatedTable.find(replica.tables(), row.table().name()).orElseThrow();
-            new RowLookup(live, row.table()).copyTo(connection, there, row.pk().bytes());
+        long version = ownHead + 1;
+        long seq = 0;
+        try (RowLookup here = new RowLookup(live, tables)) {
+            for (Row row : unknown) {
+                RowLookup.Found found = here.find(row.table(), row.pk().bytes());
+                if (!found.lives()) {
+                    continue; // deleted on both sides
+                }
+                if (stranger || isNew(found)) {
+                    if (seq == 0) {
+                        copy.replica().advanceTo(connection, version);
+                    }
+                    List<Change> changes = insertion(row, found, version, seq, now);
+                    merge(connection, changes);
+                    seq += changes.size();
+                } else {
+                    leaveOut(row);
+                }
+            }
         }
-        LocalTransaction recorded = replica.finish();
-        return new Result(leftOut, recorded.version());
+        return new Result(leftOut, seq == 0 ? 0 : version);
     }
 
     /** Returns the number of rows and changes dropped so far. */
@@ -166,48 +183,66 @@ public final class LocalChangesTransfer {
         }
     }
 
-    private List<Change> admissible(List<Change> changes, RangeSet unsent) throws SQLException {
-        Map<Row, List<Change>> byRow = new LinkedHashMap<>();
-        for (Change change : changes) {
-            Optional<ReplicatedTable> table = ReplicatedTable.find(tables, change.table());
-            if (table.isPresent()) {
-                byRow.computeIfAbsent(new Row(table.get(), PackedPk.of(change.pk())), row -> new ArrayList<>())
-                        .add(change);
-            }
-        }
+    /** Returns the changes that cannot undo a deletion, and notes the rows of the others. */
+    private List<Change> admissible(List<Change> changes, RowLookup there) throws SQLException {
+        Map<Row, Boolean> known = new HashMap<>();
         List<Change> admissible = new ArrayList<>();
-        for (Map.Entry<Row, List<Change>> entry : byRow.entrySet()) {
-            if (isKnown(entry.getKey())) {
-                admissible.addAll(entry.getValue());
+        for (Change change : changes) {
+            Row row = new Row(change.table(), PackedPk.of(change.pk()));
+            if (!known.containsKey(row)) {
+                known.put(
+                        row,
+                        change.cl() > floor(row)
+                                || there.find(change.table(), change.pk()).cl() > 0);
+            }
+            if (known.getOrDefault(row, false)) {
+                admissible.add(change);
             } else {
-                judge(entry.getKey(), record -> self.equals(record.actor()) && unsent.contains(record.version()));
+                unknown.add(row);
             }
         }
         return admissible;
     }
 
-    private boolean isKnown(Row row) throws SQLException {
-        Optional<ReplicatedTable> there =
-                ReplicatedTable.find(copy.replica().tables(), row.table().name());
-        return there.isEmpty()
-                || new RowLookup(copy.connection(), there.get()).find(row.pk().bytes()) != null;
+    private long floor(Row row) {
+        return copy.horizon().floors().getOrDefault(row.table(), 0L);
     }
 
-    private void judge(Row row, Predicate<RowLookup.Found> isBorn) throws SQLException {
-        RowLookup.@Nullable Found record =
-                new RowLookup(live, row.table()).find(row.pk().bytes());
-        if (record == null || !record.lives()) {
-            return; // deleted on both sides
-        }
-        if (!isBorn.test(record)) {
-            leftOut++;
-            log.warn(
-                    "Dropped a row of table {} that was changed here while this node was away: it was deleted"
-                            + " meanwhile, or nobody can tell (key {})",
-                    row.table().name(),
-                    row.pk().hex());
-        } else {
-            born.add(row);
-        }
+    /** Returns whether this node has created the row, and the peer has never seen it and so cannot have deleted it. */
+    private boolean isNew(RowLookup.Found row) {
+        RowLookup.Origin creation = row.creation();
+        return creation != null
+                && creation.actor().equals(self)
+                && !isInCopy(creation)
+                && row.writers().stream().noneMatch(this::isInCopy);
+    }
+
+    private boolean isInCopy(RowLookup.Origin origin) {
+        return (origin.actor().equals(self) ? copy.own() : copy.ledger().of(origin.actor())).contains(origin.version());
+    }
+
+    /**
+     * Returns the changes that insert a row above the floor (G2). Unlike an INSERT, they include parked columns and fire no
+     * trigger of the application, whose writes are transferred themselves.
+     */
+    private List<Change> insertion(Row row, RowLookup.Found found, long version, long firstSeq, Instant now) {
+        long cl = (floor(row) + 1) | 1;
+        byte[] pk = row.pk().bytes();
+        String ts = Long.toString(now.toEpochMilli());
+        List<Change> changes = new ArrayList<>();
+        changes.add(new Change(row.table(), pk, Change.SENTINEL, null, cl, version, self, cl, firstSeq, ts));
+        found.values()
+                .forEach((column, value) -> changes.add(new Change(
+                        row.table(), pk, column, value, 1, version, self, cl, firstSeq + changes.size(), ts)));
+        return changes;
+    }
+
+    private void leaveOut(Row row) {
+        leftOut++;
+        log.warn(
+                "Dropped a row of table {} that was changed here while this node was away: it was deleted"
+                        + " meanwhile, or nobody can tell (key {})",
+                row.table(),
+                row.pk().hex());
     }
 }

@@ -17,9 +17,12 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,8 +113,12 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
 
     private LocalChangesTransfer.Result bring(Connection connection, Connection offline) throws SQLException {
         Map<ActorId, ActorVersions> here = context.committedVersions();
-        Horizon horizon = tombstones.horizon();
-        boolean missedNothing = copy.horizon().equals(horizon) || copy.horizon().isPassedBy(here, horizon);
+        // What a cluster of one has collected concerns only those who have had its rows.
+        boolean stranger =
+                copy.own().applied().isEmpty() && Set.of(context.self()).containsAll(writers(here));
+        Horizon horizon = stranger ? Horizon.NONE : tombstones.horizon();
+        boolean missedNothing =
+                copy.horizon().equals(horizon) || copy.horizon().isPassedBy(here, horizon) || isOfStranger(here);
         if (!missedNothing && !horizon.isPassedBy(copy.ledger().snapshot(), copy.horizon())) {
             throw new CorrosionException(
                     "this node and the peer were separated for too long; an operator must decide which of them is to stay");
@@ -125,7 +132,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
             carryOver.all(offline, here);
             result = new LocalChangesTransfer.Result(carryOver.leftOut(), 0);
         } else {
-            result = carryOver.ownOnly(offline, replica.version(), clock.instant());
+            result = carryOver.ownOnly(offline, replica.version(), stranger, clock.instant());
         }
         Tombstones there = prepared.tombstones(offline);
         there.extend(horizon);
@@ -133,6 +140,24 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         MemberStore.createTable(offline);
         MemberStore.copy(connection, offline);
         return result;
+    }
+
+    /** Returns whether the copy has one writer only, of which the cluster of this node has nothing. */
+    private boolean isOfStranger(Map<ActorId, ActorVersions> here) {
+        Set<ActorId> theirs = writers(copy.ledger().snapshot());
+        Set<ActorId> ours = writers(here);
+        return theirs.size() == 1
+                && copy.own().applied().isEmpty()
+                && copy.horizon().generation() == 0
+                && Collections.disjoint(theirs, ours)
+                && !Set.of(context.self()).containsAll(ours);
+    }
+
+    private static Set<ActorId> writers(Map<ActorId, ActorVersions> holds) {
+        return holds.entrySet().stream()
+                .filter(actor -> !actor.getValue().applied().isEmpty())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /** Continues the epoch of the peer, which has a point that the copy includes, unless it had just begun. */

@@ -15,8 +15,9 @@ import java.util.TreeSet;
  * @param counted members expected to return: alive, suspect or down
  * @param present counted members that are not down
  * @param left members that have left the cluster
+ * @param otherSeeds whether the seed nodes may include others than this node
  */
-record MemberPresence(Set<ActorId> counted, Set<ActorId> present, Set<ActorId> left) {
+record MemberPresence(Set<ActorId> counted, Set<ActorId> present, Set<ActorId> left, boolean otherSeeds) {
 
     MemberPresence {
         counted = Collections.unmodifiableSet(new TreeSet<>(counted));
@@ -24,7 +25,7 @@ record MemberPresence(Set<ActorId> counted, Set<ActorId> present, Set<ActorId> l
         left = Collections.unmodifiableSet(new TreeSet<>(left));
     }
 
-    static MemberPresence of(Collection<MemberRecord> members) {
+    static MemberPresence of(Collection<MemberRecord> members, boolean otherSeeds) {
         Set<ActorId> counted = new HashSet<>();
         Set<ActorId> present = new HashSet<>();
         Set<ActorId> left = new HashSet<>();
@@ -38,6 +39,6 @@ record MemberPresence(Set<ActorId> counted, Set<ActorId> present, Set<ActorId> l
                 }
             }
         }
-        return new MemberPresence(counted, present, left);
+        return new MemberPresence(counted, present, left, otherSeeds);
     }
 }

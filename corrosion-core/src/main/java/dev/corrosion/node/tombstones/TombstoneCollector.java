@@ -93,12 +93,13 @@ public final class TombstoneCollector {
     private final HorizonMismatches lacks;
     private final AtomicBoolean collecting = new AtomicBoolean();
     private final AtomicBoolean catchingUp = new AtomicBoolean();
+    private final AtomicBoolean servedStored = new AtomicBoolean();
     private final AtomicInteger earlyCopies = new AtomicInteger();
     private volatile HorizonFingerprint known;
     private volatile @Nullable String behind;
 
     /** State in the database when it is opened. */
-    public record State(Horizon horizon, Epoch epoch) {
+    public record State(Horizon horizon, Epoch epoch, boolean hasServed) {
 
         public static State load(Connection connection, Replica replica, Ledger ledger, Clock clock)
                 throws SQLException {
@@ -111,7 +112,7 @@ public final class TombstoneCollector {
                 tombstones.keep(kept);
             }
             tombstones.dropNumbers(ledger.snapshot().keySet());
-            return new State(tombstones.horizon(), kept);
+            return new State(tombstones.horizon(), kept, tombstones.hasServed());
         }
     }
 
@@ -133,6 +134,10 @@ public final class TombstoneCollector {
                 retention.toMillis(),
                 state.horizon(),
                 new TombstoneEpoch(state.epoch().passed(), state.epoch().startedAt()));
+        if (state.hasServed()) {
+            rule.served();
+            servedStored.set(true);
+        }
         members.addListener((before, after) -> {
             if (before != null && before.startedAt() != after.startedAt()) {
                 rule.restarted(after.id());
@@ -194,6 +199,7 @@ public final class TombstoneCollector {
         note(peer, relation);
         switch (relation) {
             case EQUAL -> {
+                served();
                 return null;
             }
             case TO_BE_ALIGNED, PEER_BEHIND -> {
@@ -205,6 +211,18 @@ public final class TombstoneCollector {
             }
         }
         throw new IllegalStateException(relation.toString());
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the next request tries again
+    private void served() {
+        rule.served();
+        if (servedStored.compareAndSet(false, true)) {
+            database.writeInternal(connection -> {
+                        replica.tombstones(connection).served();
+                        return true;
+                    })
+                    .whenComplete((done, failure) -> servedStored.set(failure == null));
+        }
     }
 
     /** Handles such a reply. Completes with whether the horizon has moved, so that the peer should be asked again. */
@@ -235,7 +253,7 @@ public final class TombstoneCollector {
     }
 
     private MemberPresence members() {
-        return MemberPresence.of(members.members());
+        return MemberPresence.of(members.members(), members.hasOtherSeeds());
     }
 
     private void note(ActorId peer, TombstoneRule.Relation relation) {

@@ -3,6 +3,7 @@ package dev.corrosion.node.tombstones;
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Heads;
+import dev.corrosion.ledger.RangeSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -23,6 +24,9 @@ public final class TombstoneEpoch {
     private final Set<ActorId> passed = new HashSet<>();
     private Heads needed = Heads.NONE;
     private final Set<ActorId> members = new HashSet<>();
+
+    /** By member, the versions that it had and this node lacked when it last asked. */
+    private final Map<ActorId, Map<ActorId, RangeSet>> available = new HashMap<>();
 
     /**
      * Begins a round.
@@ -50,7 +54,15 @@ public final class TombstoneEpoch {
     }
 
     /** Records the versions that a member has. */
-    void shown(ActorId member, Map<ActorId, ActorVersions> holds) {
+    void shown(ActorId member, Map<ActorId, ActorVersions> holds, Map<ActorId, ActorVersions> here) {
+        Map<ActorId, RangeSet> lacking = new HashMap<>();
+        holds.forEach((actor, versions) -> {
+            RangeSet missing = versions.missingAt(here.getOrDefault(actor, ActorVersions.NONE));
+            if (!missing.isEmpty()) {
+                lacking.put(actor, missing);
+            }
+        });
+        available.put(member, lacking);
         if (isHeld(holds) && passed.add(member)) {
             Map<ActorId, Long> heads = new HashMap<>();
             holds.forEach((actor, versions) -> heads.put(actor, versions.head()));
@@ -71,16 +83,27 @@ public final class TombstoneEpoch {
      * @param here versions applied here
      */
     boolean isPassed(MemberPresence known, Set<ActorId> exempt, Map<ActorId, ActorVersions> here) {
-        return hasMajority(known)
-                && known.counted().stream().allMatch(member -> passed.contains(member) || exempt.contains(member))
-                && needed.entrySet().stream().allMatch(entry -> prefix(here, entry.getKey()) >= entry.getValue());
+        available.keySet().retainAll(known.counted());
+        return known.counted().stream().allMatch(member -> passed.contains(member) || exempt.contains(member))
+                && needed.entrySet().stream()
+                        .allMatch(entry -> prefix(here, entry.getKey()) >= entry.getValue()
+                                || isRestLost(entry.getKey(), known, here));
+    }
+
+    /** Returns whether an actor is no member, and no member has any of its versions that this node lacks. */
+    private boolean isRestLost(ActorId actor, MemberPresence known, Map<ActorId, ActorVersions> here) {
+        RangeSet applied = here.getOrDefault(actor, ActorVersions.NONE).applied();
+        return !known.counted().contains(actor)
+                && available.values().stream().allMatch(versions -> versions.getOrDefault(actor, RangeSet.EMPTY)
+                        .minus(applied)
+                        .isEmpty());
     }
 
     /** Returns whether this part of the cluster may decide, which the minority of a partitioned cluster must not. */
     boolean hasMajority(MemberPresence known) {
         members.addAll(known.counted());
         members.removeAll(known.left());
-        return !known.present().isEmpty() && 2 * (known.present().size() + 1) > members.size() + 1;
+        return 2 * (known.present().size() + 1) > members.size() + 1;
     }
 
     /** Returns this epoch without actors that have been forgotten. */
@@ -89,6 +112,7 @@ public final class TombstoneEpoch {
         rest.passed.addAll(passed);
         rest.needed = Heads.copyOf(without(needed, forgotten));
         rest.members.addAll(members);
+        rest.available.putAll(available);
         return rest;
     }
 

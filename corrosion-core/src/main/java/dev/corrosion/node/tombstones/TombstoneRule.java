@@ -42,7 +42,11 @@ final class TombstoneRule {
 
     private volatile Horizon horizon;
     private volatile boolean hasMetAnybody;
+    private volatile boolean hasServed;
     private TombstoneEpoch epoch;
+
+    /** Whether all other members have left; it stays true when they are forgotten. */
+    private boolean isLastMember;
 
     /** Epoch of a peer, which this new node will continue when it has everything up to its point. */
     private @Nullable TombstoneEpoch offered;
@@ -63,14 +67,21 @@ final class TombstoneRule {
         return horizon.isNone() && holds.keySet().stream().allMatch(actor::equals);
     }
 
+    /** Returns the same for this node, unless others may have received rows of it, and deleted them. */
     boolean isFresh(Map<ActorId, ActorVersions> here) {
-        return isFresh(self, here, horizon);
+        return isFresh(self, here, horizon)
+                && !(hasServed && here.getOrDefault(self, ActorVersions.NONE).head() > 0);
     }
 
-    /** Returns the same for this node, without cost once it is false. */
-    private boolean isFresh(Supplier<Map<ActorId, ActorVersions>> here) {
+    /** Records that a peer was allowed to fetch versions from this database. */
+    void served() {
+        hasServed = true;
+    }
+
+    /** Returns whether this node has nothing of others, without cost once it is false. */
+    private boolean hasNothingOfOthers(Supplier<Map<ActorId, ActorVersions>> here) {
         if (!hasMetAnybody) {
-            hasMetAnybody = !isFresh(here.get());
+            hasMetAnybody = !isFresh(self, here.get(), horizon);
         }
         return !hasMetAnybody;
     }
@@ -87,7 +98,7 @@ final class TombstoneRule {
         admitted.remove(peer);
         behind.remove(peer);
         if (theyPass) {
-            epoch.shown(peer, holds);
+            epoch.shown(peer, holds, here);
         } else {
             behind.add(peer);
         }
@@ -101,7 +112,7 @@ final class TombstoneRule {
         if (iPass) {
             return theyPass ? Relation.TO_BE_ALIGNED : Relation.PEER_BEHIND;
         }
-        return theyPass ? Relation.SELF_BEHIND : Relation.PARTED;
+        return theyPass || givesWay(here, theirs) ? Relation.SELF_BEHIND : Relation.PARTED;
     }
 
     /** Handles the horizon that a peer sent instead of changes. */
@@ -109,7 +120,12 @@ final class TombstoneRule {
         if (isFresh(here) || theirs.isPassedBy(here, horizon)) {
             return theyAreBehind ? Relation.PEER_BEHIND : Relation.TO_BE_ALIGNED;
         }
-        return theyAreBehind ? Relation.PARTED : Relation.SELF_BEHIND;
+        return theyAreBehind && !givesWay(here, theirs) ? Relation.PARTED : Relation.SELF_BEHIND;
+    }
+
+    /** Returns whether this node has collected as a cluster of one, and now joins the peer's like a new node. */
+    private boolean givesWay(Map<ActorId, ActorVersions> here, Horizon theirs) {
+        return !hasServed && here.keySet().stream().allMatch(self::equals) && !theirs.mentions(self);
     }
 
     /** Moves the horizon. Called before the transaction that moves it is committed. */
@@ -139,7 +155,7 @@ final class TombstoneRule {
      * anybody accepts none, because it must learn the horizon with its first versions.
      */
     synchronized boolean admits(ActorId peer, Supplier<Map<ActorId, ActorVersions>> here) {
-        return horizon.isNone() ? !isFresh(here) : admitted.contains(peer);
+        return horizon.isNone() ? !hasNothingOfOthers(here) : admitted.contains(peer);
     }
 
     /** Records that a member restarted, perhaps with an older state. */
@@ -153,8 +169,19 @@ final class TombstoneRule {
             MemberPresence known, Map<ActorId, ActorVersions> here, long nowMillis) {
         admitted.retainAll(known.counted());
         behind.retainAll(known.counted());
-        boolean over = epoch.isPassed(known, behind, here) && nowMillis - epoch.startedAt() >= retentionMillis;
+        boolean over = mayDecide(known)
+                && epoch.isPassed(known, behind, here)
+                && nowMillis - epoch.startedAt() >= retentionMillis;
         return over ? epoch.point() : null;
+    }
+
+    /** Returns whether this node belongs to a majority, or is alone and has no reason to think that it is cut off (G1). */
+    private boolean mayDecide(MemberPresence known) {
+        boolean majority = epoch.hasMajority(known);
+        isLastMember = majority
+                && known.counted().isEmpty()
+                && (isLastMember || !known.left().isEmpty());
+        return majority && (!known.present().isEmpty() || isLastMember || !known.otherSeeds());
     }
 
     /** Records whether a peer forgets actors, which the first release does not. */
@@ -174,7 +201,7 @@ final class TombstoneRule {
         forgetting.retainAll(known.counted());
         aligned.retainAll(known.counted());
         long age = nowMillis - horizon.generationStart();
-        return epoch.hasMajority(known)
+        return mayDecide(known)
                 && aligned.containsAll(known.present())
                 && forgetting.containsAll(known.present())
                 && (age >= retentionMillis || age < 0);

@@ -115,7 +115,7 @@ class ReplacedNodesTest {
             for (int day = 0; day < length; day++) {
                 days.add(Sizes.NONE);
                 try (TombstoneNode author = node()) {
-                    author.align(a.horizon(), new MemberPresence(Set.of(), Set.of(), Set.of()));
+                    author.align(a.horizon(), new MemberPresence(Set.of(), Set.of(), Set.of(), true));
                     author.merge(running);
                     for (int hour = 0; hour < HOURS; hour++) {
                         now++;
@@ -225,7 +225,7 @@ class ReplacedNodesTest {
 
     private MemberPresence known(TombstoneNode peer) {
         Set<ActorId> remembered = new HashSet<>(left);
-        return new MemberPresence(Set.of(peer.id), Set.of(peer.id), remembered);
+        return new MemberPresence(Set.of(peer.id), Set.of(peer.id), remembered, true);
     }
 
     private void ask(TombstoneNode client, TombstoneNode server) throws SQLException {

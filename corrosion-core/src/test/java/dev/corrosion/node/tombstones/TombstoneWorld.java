@@ -239,7 +239,7 @@ final class TombstoneWorld implements AutoCloseable {
                 present.add(id);
             }
         });
-        return new MemberPresence(counted, present, Set.of());
+        return new MemberPresence(counted, present, Set.of(), true);
     }
 
     private long goneSince(TombstoneNode node, @Nullable TombstoneNode other) {

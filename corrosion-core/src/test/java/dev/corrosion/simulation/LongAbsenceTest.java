@@ -1,0 +1,156 @@
+package dev.corrosion.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What becomes of the writes of a node that was cut off while the others collected tombstones. */
+@ExtendWith(LogsDisabled.class)
+class LongAbsenceTest {
+
+    private static final String NONE = "CREATE TABLE t (k TEXT PRIMARY KEY);";
+    private static final String ONE = "CREATE TABLE t (k TEXT PRIMARY KEY, v);";
+    private static final String TWO = "CREATE TABLE t (k TEXT PRIMARY KEY, v, w);";
+
+    private final ScriptedCluster cluster;
+    private final Machine away;
+
+    LongAbsenceTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+        cluster = new ScriptedCluster(directory);
+        away = cluster.c;
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "2, false", "2, true", "40, false"})
+    void updatedRowsStayDeletedAndNewOnesSurvive(int columns, boolean withFloor) {
+        List<String> names = IntStream.range(0, columns).mapToObj(i -> "v" + i).toList();
+        startAll("CREATE TABLE t (k TEXT PRIMARY KEY, " + String.join(", ", names) + ");");
+        if (withFloor) {
+            cluster.write(cluster.a, "INSERT INTO t (k) VALUES ('early')", "DELETE FROM t");
+            cluster.passRetention();
+        }
+        cluster.write(away, "INSERT INTO t (k) VALUES ('gone, own')");
+        cutOffAndDelete();
+        String updateAll = "UPDATE t SET "
+                + names.stream().map(name -> name + " = coalesce(v0, 0) + 1").collect(Collectors.joining(", "));
+        cluster.write(away, "INSERT INTO t (k) VALUES ('new')", updateAll, updateAll);
+
+        comeBack();
+
+        cluster.assertEverywhere("SELECT k, v0 FROM t", "[kept, 2]", "[new, 2]");
+        assertThat(away.process().node().status().counters()).containsEntry("corrosion.snapshots.rows.left.out", 2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {NONE, ONE, TWO})
+    void rowsThatWereMovedOrInsertedAgainSurvive(String schema) {
+        startAll(schema);
+        cluster.write(cluster.a, "INSERT INTO t (k) VALUES ('gone, again')");
+        cutOffAndDelete();
+        cluster.write(
+                away,
+                "UPDATE t SET k = 'moved' WHERE k = 'kept'",
+                "INSERT OR REPLACE INTO t (k) VALUES ('gone, again'), ('new'), ('brief')",
+                "DELETE FROM t WHERE k = 'brief'");
+
+        comeBack();
+
+        cluster.assertEverywhere("SELECT k FROM t", "[moved]", "[gone, again]", "[new]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {NONE, ONE})
+    void firstWriteToNewColumnDoesNotBringRowBack(String before) {
+        startAll(before);
+        cutOffAndDelete();
+        startAll(TWO);
+        cluster.write(away, "UPDATE t SET v = 1, w = 1");
+
+        comeBack();
+
+        cluster.assertEverywhere("SELECT k, v, w FROM t", "[kept, 1, 1]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rowsOfTheOnlyWriterSoFarStayDeleted(boolean restarts) {
+        startAll(TWO);
+        cluster.write(away, "INSERT INTO t (k) VALUES ('gone'), ('kept')");
+        cluster.healAndAgree();
+        cluster.world.cutOff(away);
+        cluster.write(cluster.a, "DELETE FROM t WHERE k = 'gone'");
+        if (restarts) {
+            cluster.start(TWO, away);
+        }
+
+        comeBack();
+
+        cluster.assertEverywhere("SELECT k FROM t", "[kept]");
+    }
+
+    @Test
+    void triggersOfTheApplicationDoNotFireAgain() {
+        startAll(ONE + "CREATE TABLE log (n INTEGER PRIMARY KEY, k TEXT);"
+                + "CREATE TRIGGER logged AFTER INSERT ON t BEGIN INSERT INTO log (k) VALUES (NEW.k); END;");
+        cutOffAndDelete();
+        cluster.write(away, "INSERT INTO t (k) VALUES ('new')");
+
+        comeBack();
+
+        cluster.assertEverywhere("SELECT k FROM log", "[gone]", "[kept]", "[new]");
+    }
+
+    @Test
+    void writesOfReleaseThatWasRolledBackSurvive() {
+        String second = TWO + "CREATE TABLE added (k TEXT PRIMARY KEY, v);";
+        startAll(ONE);
+        cutOffAndDelete();
+        cluster.start(second, away);
+        cluster.write(
+                away,
+                "UPDATE t SET w = 1",
+                "INSERT INTO t VALUES ('new', 2, 3)",
+                "INSERT INTO added VALUES ('new', 4)");
+        away.allowDestructive = true;
+        cluster.start(ONE, away);
+
+        comeBack();
+        startAll(second);
+
+        cluster.assertEverywhere("SELECT k, v, w FROM t", "[kept, null, 1]", "[new, 2, 3]");
+        cluster.assertEverywhere("SELECT k, v FROM added", "[new, 4]");
+    }
+
+    private void startAll(String schema) {
+        cluster.start(schema, cluster.a, cluster.b, away);
+    }
+
+    private void cutOffAndDelete() {
+        cluster.write(cluster.a, "INSERT INTO t (k) VALUES ('gone'), ('kept')");
+        cluster.healAndAgree();
+        cluster.world.cutOff(away);
+        cluster.write(cluster.a, "DELETE FROM t WHERE k LIKE 'gone%'");
+    }
+
+    private void comeBack() {
+        cluster.passRetention();
+        assertThat(cluster.tombstones(cluster.a) + cluster.tombstones(cluster.b))
+                .isZero();
+        cluster.healAndAgree();
+    }
+}
