@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param certificates source of the node's key and certificates; null with a secret, or without security
  * @param revoked revoked nodes and certificates; see {@link Builder#revoked}
  * @param revokedFile file with further revoked nodes and certificates, which is read again when it changes; or null
+ * @param application name of the application that declares the schema; see {@link Builder#application}
  */
 public record CorrosionOptions(
         Path database,
@@ -58,7 +59,8 @@ public record CorrosionOptions(
         List<String> acceptedSecrets,
         @Nullable CertificateSource certificates,
         List<String> revoked,
-        @Nullable Path revokedFile) {
+        @Nullable Path revokedFile,
+        String application) {
 
     /** Maximum number of accepted secrets besides the node's own. */
     public static final int MAX_ACCEPTED_SECRETS = 4;
@@ -126,6 +128,56 @@ public record CorrosionOptions(
                     + " bytes are to be sent in a second; nodes that catch up need at least "
                     + LEAST_MAX_BYTES_PER_SECOND + " (1 MiB): raise corrosion.cluster.max-bytes-per-second");
         }
+    }
+
+    /** Creates options without the name of the application. */
+    public CorrosionOptions(
+            Path database,
+            List<SchemaSource> schema,
+            boolean allowDestructiveSchema,
+            String name,
+            String region,
+            Cluster cluster,
+            @Nullable String secret,
+            Duration syncInterval,
+            boolean keepIdentity,
+            Synchronous synchronous,
+            Duration writeTimeout,
+            Duration queryTimeout,
+            Duration tombstoneRetention,
+            Duration verifyInterval,
+            MembershipOptions membership,
+            long maxBytesPerSecond,
+            SubscriptionLimits subscriptions,
+            List<WriteRule> writeRules,
+            List<String> acceptedSecrets,
+            @Nullable CertificateSource certificates,
+            List<String> revoked,
+            @Nullable Path revokedFile) {
+        this(
+                database,
+                schema,
+                allowDestructiveSchema,
+                name,
+                region,
+                cluster,
+                secret,
+                syncInterval,
+                keepIdentity,
+                synchronous,
+                writeTimeout,
+                queryTimeout,
+                tombstoneRetention,
+                verifyInterval,
+                membership,
+                maxBytesPerSecond,
+                subscriptions,
+                writeRules,
+                acceptedSecrets,
+                certificates,
+                revoked,
+                revokedFile,
+                "");
     }
 
     /** Omits the secrets, so that they cannot reach a log. */
@@ -232,6 +284,7 @@ public record CorrosionOptions(
         private final List<SchemaSource> schema = new ArrayList<>();
         private boolean allowDestructiveSchema;
         private @Nullable String name;
+        private String application = "";
         private String region = "";
         private String clusterId = "";
         private @Nullable String host;
@@ -281,11 +334,21 @@ public record CorrosionOptions(
         }
 
         /**
-         * Allows the schema to change or drop columns and tables with their data. Default: false; opening then fails
-         * and lists what would be lost. {@link Corrosion#plan} shows it in advance.
+         * Allows the schema to declare existing columns differently, which can change their values. Default: false; opening
+         * then fails and lists the changes. A node that was never in a cluster also deletes the columns and tables that
+         * are no longer declared. {@link Corrosion#plan} shows it in advance.
          */
         public Builder allowDestructiveSchema(boolean allowDestructiveSchema) {
             this.allowDestructiveSchema = allowDestructiveSchema;
+            return this;
+        }
+
+        /**
+         * Sets the name of the application, the same on all its instances and in all its releases. It tells a new release
+         * of a table from another application's table of the same name, which is reported. Default: none.
+         */
+        public Builder application(@Nullable String application) {
+            this.application = application == null ? "" : application;
             return this;
         }
 
@@ -491,7 +554,8 @@ public record CorrosionOptions(
                     acceptedSecrets,
                     certificates,
                     revoked,
-                    revokedFile);
+                    revokedFile,
+                    application);
         }
     }
 }

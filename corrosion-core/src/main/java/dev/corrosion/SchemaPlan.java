@@ -8,7 +8,8 @@ import java.util.stream.Collectors;
  * Steps that migrate a database to the declared schema, in order. Immutable.
  *
  * <p>The SQL of the steps is complete for the user's tables. In addition, the node renews its recording triggers and
- * deletes the records of dropped columns and tables.
+ * deletes the records of dropped columns and tables. It also sets the values of undeclared columns aside, and fills a
+ * table that it has kept for other applications.
  *
  * @param steps empty if the database matches the declaration
  */
@@ -118,7 +119,7 @@ public record SchemaPlan(List<Step> steps) {
      * Creates a table again and copies its rows, because ALTER TABLE cannot make the declared change.
      *
      * @param reasons declared differences
-     * @param isDestructive false if only columns are added
+     * @param isDestructive false if the node keeps all values
      */
     public record RebuildTable(String table, List<String> reasons, boolean isDestructive, List<String> sql)
             implements Step {

@@ -56,10 +56,12 @@ import org.springframework.context.annotation.Import;
 @Import({AgentConfiguration.class, ReadyMessage.class})
 public class AgentApplication {
 
+    static final String DEFAULT_NAME = "agent";
+
     /** Defaults that differ from those of applications. */
     private static final Map<String, Object> DEFAULTS = Map.of(
             "spring.config.name", "corrosion",
-            "spring.application.name", "agent",
+            "spring.application.name", DEFAULT_NAME,
             "spring.main.keep-alive", "true",
             "logging.pattern.console", "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5p %-30.30logger{29} %m%n%wEx",
             "corrosion.http.port", "8788",

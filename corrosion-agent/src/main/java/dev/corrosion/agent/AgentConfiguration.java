@@ -2,14 +2,23 @@ package dev.corrosion.agent;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.http.ApiExtension;
+import dev.corrosion.spring.autoconfigure.CorrosionOptionsCustomizer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /** Beans that the agent has in addition to those of the starter. */
 @Configuration(proxyBeanMethods = false)
 class AgentConfiguration {
+
+    /** Agents without a name of their own may serve different applications. */
+    @Bean
+    CorrosionOptionsCustomizer unnamedApplication(Environment environment) {
+        String name = environment.getProperty("spring.application.name");
+        return options -> options.application(AgentApplication.DEFAULT_NAME.equals(name) ? null : name);
+    }
 
     @Bean
     ApiExtension metricsEndpoint(Corrosion corrosion, ObjectProvider<MeterBinder> others) {

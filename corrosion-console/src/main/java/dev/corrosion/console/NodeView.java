@@ -60,12 +60,13 @@ final class NodeView {
     }
 
     /** Returns the optional views whose tables exist. */
-    private static List<String> views(NodeStatus status) {
+    private List<String> views(NodeStatus status) {
         return Map.of("services", "services", "config", "config", "listeners", DeliveryTables.FAILED)
                 .entrySet()
                 .stream()
                 .filter(view -> status.tables().contains(view.getValue()))
                 .map(Map.Entry::getKey)
+                .filter(view -> !view.equals("services") || services.isAvailable())
                 .sorted()
                 .toList();
     }

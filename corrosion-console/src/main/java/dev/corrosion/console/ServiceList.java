@@ -38,9 +38,11 @@ final class ServiceList {
     private final Supplier<List<Service>> recent;
     private final Supplier<NodeStatus> status;
     private final InstanceList instances;
+    private final Database database;
 
     ServiceList(Database database, Supplier<NodeStatus> status, InstanceList instances) {
         this.status = status;
+        this.database = database;
         this.instances = instances;
         this.recent = new Recent<>(Duration.ofSeconds(3), () -> database.query(QUERY, ServiceList::service));
     }
@@ -55,9 +57,16 @@ final class ServiceList {
                 row.getLong("out"));
     }
 
+    /** A node that only keeps the catalogue for others has its tables, but not its views. */
+    boolean isAvailable() {
+        return status.get().tables().contains("services")
+                && !database.query("SELECT 1 FROM sqlite_schema WHERE name = 'service_instances'", row -> true)
+                        .isEmpty();
+    }
+
     /** Returns all services, or none if the application has no service discovery. */
     List<Service> all() {
-        return status.get().tables().contains("services") ? recent.get() : List.of();
+        return isAvailable() ? recent.get() : List.of();
     }
 
     /** Returns the services that nobody can call. */

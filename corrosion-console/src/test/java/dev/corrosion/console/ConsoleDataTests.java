@@ -2,6 +2,7 @@ package dev.corrosion.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
@@ -71,6 +72,26 @@ class ConsoleDataTests {
                 new ApiExtension.Call(method, "/api/" + path, query, body.getBytes(StandardCharsets.UTF_8), all));
         byte[] json = ((ApiResponse.Content) response.body()).bytes();
         return StandardJsonParser.INSTANCE.parseMap(new String(json, StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void showsConflictAndNoServicesOnNodeThatOnlyKeepsThem() {
+        try (Corrosion other = Corrosion.open(CorrosionOptions.builder()
+                .database(directory.resolve("other.db"))
+                .application("billing")
+                .schema("CREATE TABLE services (id TEXT PRIMARY KEY); CREATE TABLE orders (id TEXT PRIMARY KEY)")
+                .host("127.0.0.1")
+                .port(0)
+                .bootstrap(List.of("127.0.0.1:" + node.status().address().getPort()))
+                .build())) {
+            await().until(() -> !node.status().warnings().isEmpty()
+                    && !other.status().warnings().isEmpty());
+
+            Map<String, Object> page = ask("GET", "node", "");
+
+            assertThat(page.get("attention")).asString().contains("application billing has the key (id TEXT)");
+            assertThat(page).containsEntry("views", List.of("listeners"));
+        }
     }
 
     /** The values of the second column have all types, and 1, '1' and x'31' are different keys. */

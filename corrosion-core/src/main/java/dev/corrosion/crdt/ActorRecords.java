@@ -81,6 +81,11 @@ final class ActorRecords {
             Long number = number(entry.getKey());
             if (number != null) {
                 numbered.put(number, entry.getValue());
+                PreparedStatement parked = statements.get(
+                        "DELETE FROM " + DeferredChanges.TABLE + " WHERE actor = ? AND version <= ? AND cl % 2 = 0");
+                parked.setLong(1, number);
+                parked.setLong(2, entry.getValue());
+                parked.executeUpdate();
             }
         }
         for (ReplicatedTable table : catalog.current()) {

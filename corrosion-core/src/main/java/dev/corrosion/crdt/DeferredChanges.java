@@ -3,26 +3,21 @@ package dev.corrosion.crdt;
 import dev.corrosion.ActorId;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;
-import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Changes of tables and columns that this database does not have yet, because other nodes have a newer schema. They are
+ * Changes of tables and columns that this database does not have, because other nodes have another schema. They are
  * stored and forwarded until the schema arrives, and then merged (rule A2). Of several changes of a cell only the
- * winner is stored, so they need no more space than the table would.
+ * winner is stored.
  */
 final class DeferredChanges {
 
     /** Columns have the same names as in a {@link ClockTables} where they correspond. */
     static final String TABLE = InternalTables.PREFIX + "parked";
-
-    /** Limit when counting changes for a report. */
-    private static final int MAX_COUNTED = 10_000;
 
     private static final String COLUMNS = "tbl, pk, cid, val, cv, version, actor, cl, seq, ts";
 
@@ -33,7 +28,9 @@ final class DeferredChanges {
                 "CREATE TABLE IF NOT EXISTS " + TABLE + " (tbl TEXT NOT NULL, pk BLOB NOT NULL, cid TEXT NOT NULL, val,"
                         + " cv INTEGER NOT NULL, version INTEGER NOT NULL, actor INTEGER NOT NULL, cl INTEGER NOT NULL,"
                         + " seq INTEGER NOT NULL, ts TEXT NOT NULL, PRIMARY KEY (tbl, pk, cid)) WITHOUT ROWID",
-                "CREATE INDEX IF NOT EXISTS " + TABLE + "_version ON " + TABLE + " (actor, version, seq)");
+                "CREATE INDEX IF NOT EXISTS " + TABLE + "_version ON " + TABLE + " (actor, version, seq)",
+                "CREATE TABLE IF NOT EXISTS " + ParkedRows.UNFIT
+                        + " (tbl TEXT NOT NULL, pk BLOB NOT NULL, PRIMARY KEY (tbl, pk)) WITHOUT ROWID");
     }
 
     /** Stores the change unless a winning one is already stored. Returns whether it was stored. */
@@ -178,25 +175,5 @@ final class DeferredChanges {
         delete.setBytes(2, change.pk());
         delete.setString(3, change.cid());
         delete.executeUpdate();
-    }
-
-    /**
-     * Returns a description with one line for each table or column. Tables of this product are left out: only applications
-     * that use them have them.
-     */
-    static List<String> describe(Connection connection) throws SQLException {
-        List<String> lines = new ArrayList<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT tbl, cid, count(*) FROM (SELECT tbl, cid FROM " + TABLE
-                        + " WHERE tbl NOT GLOB 'corrosion_*' LIMIT " + MAX_COUNTED + ") GROUP BY tbl, cid")) {
-            while (row.next()) {
-                String what = row.getString(2).equals(Change.SENTINEL)
-                        ? "rows of the table " + row.getString(1)
-                        : "the column " + row.getString(2) + " of the table " + row.getString(1);
-                lines.add(row.getLong(3) + (row.getLong(3) == MAX_COUNTED ? " or more" : "") + " changes of " + what
-                        + " are stored until this node has it: update its schema to that of the other nodes");
-            }
-        }
-        return lines;
     }
 }

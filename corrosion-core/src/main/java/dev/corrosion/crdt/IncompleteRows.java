@@ -183,7 +183,7 @@ public final class IncompleteRows {
     /** Returns whether the changes begin a life of their row here. A key that does not fit is left to the merge. */
     private boolean creates(UserTable table, List<Change> row) throws SQLException {
         long life = life(row);
-        RowClock here = life % 2 == 0
+        RowClock here = life % 2 == 0 || table.changes().hasOtherKey(row.get(0).pk())
                 ? null
                 : clock(statements, table.clock(), row.get(0).pk());
         return here != null && here.causalLength() < life;

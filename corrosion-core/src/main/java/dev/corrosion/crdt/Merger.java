@@ -56,6 +56,10 @@ final class Merger {
                     null);
         }
         try {
+            if (whole && hasOtherKey(change)) {
+                impact.add(ParkedRows.parkUnfit(statements, actors, change));
+                return;
+            }
             if (whole && isUnknown(change)) {
                 impact.add(DeferredChanges.keep(statements, actors, change));
                 return;
@@ -64,6 +68,16 @@ final class Merger {
         } catch (SQLException e) {
             throw rejected(change, e);
         }
+    }
+
+    /** Rule A3. */
+    private boolean hasOtherKey(Change change) throws SQLException {
+        UserTable table = isOfCurrentRow(change) ? null : catalog.writable(statements, change.table());
+        return table != null && table.changes().hasOtherKey(change.pk());
+    }
+
+    private boolean isOfCurrentRow(Change change) {
+        return first != null && first.table().equals(change.table()) && Arrays.equals(first.pk(), change.pk());
     }
 
     /** Returns whether the change belongs to a table or column that this database may still get. */
@@ -89,10 +103,7 @@ final class Merger {
     }
 
     private RowMerge rowOf(Change change) throws SQLException {
-        if (row != null
-                && first != null
-                && first.table().equals(change.table())
-                && Arrays.equals(first.pk(), change.pk())) {
+        if (row != null && isOfCurrentRow(change)) {
             return row;
         }
         writeRow();

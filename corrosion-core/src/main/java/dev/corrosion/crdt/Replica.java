@@ -356,7 +356,7 @@ public final class Replica implements ConnectionSetup {
      * @throws SQLException if SQLite fails; the transaction must be rolled back
      */
     public MergeResult merge(Connection connection, List<Change> changes) throws SQLException {
-        return merge(connection, changes, false);
+        return atomically(statements(connection), changes, all -> apply(statements(), all, false, versions.last()));
     }
 
     /**
@@ -365,7 +365,7 @@ public final class Replica implements ConnectionSetup {
      * row that exists again keeps nothing of its earlier life (rule D9).
      */
     public MergeResult mergeVersions(Connection connection, List<Change> changes) throws SQLException {
-        return merge(connection, changes, true);
+        return atomically(statements(connection), changes, all -> applyVersions(connection, all));
     }
 
     /**
@@ -375,7 +375,11 @@ public final class Replica implements ConnectionSetup {
      * @throws MergeException if a change is rejected; the transaction must be rolled back
      */
     public MergeResult applyVersions(Connection connection, List<Change> changes) throws SQLException {
-        return apply(statements(connection), changes, true);
+        Set<String> contested = roles().contested();
+        if (!contested.isEmpty() && changes.stream().anyMatch(change -> contested.contains(change.table()))) {
+            return parked(versions.last()).mergeContested(changes, contested);
+        }
+        return apply(statements(connection), changes, true, versions.last());
     }
 
     /**
@@ -411,17 +415,31 @@ public final class Replica implements ConnectionSetup {
         prepared.get("RELEASE __corrosion_repair").execute();
     }
 
-    /** Returns a description of the changes stored by {@link #mergeVersions}; on any connection. */
-    public static List<String> deferredChanges(Connection connection) throws SQLException {
-        return DeferredChanges.describe(connection);
+    /** Returns the way between the tables and the changes that are stored beside them. */
+    public ParkedRows parked() {
+        // M18 does not apply to changes that have been accepted before.
+        return parked(Long.MAX_VALUE);
     }
 
-    private MergeResult merge(Connection connection, List<Change> changes, boolean whole) throws SQLException {
-        PreparedStatements prepared = statements(connection);
+    private ParkedRows parked(long ownVersion) {
+        return new ParkedRows(
+                statements(),
+                catalog,
+                actors(),
+                row -> atomically(statements(), row, all -> apply(statements(), all, true, ownVersion)));
+    }
+
+    /** Returns the roles of the tables, valid until the schema changes. */
+    public TableRoles roles() throws SQLException {
+        return catalog.roles(statements());
+    }
+
+    private MergeResult atomically(PreparedStatements prepared, List<Change> changes, ParkedRows.Merge merge)
+            throws SQLException {
         prepared.get("SAVEPOINT __corrosion_merge").execute();
         MergeResult result;
         try {
-            result = apply(prepared, changes, whole);
+            result = merge.apply(changes);
         } catch (MergeException e) {
             actors().forget();
             prepared.get("ROLLBACK TO __corrosion_merge").execute();
@@ -432,10 +450,11 @@ public final class Replica implements ConnectionSetup {
         return result;
     }
 
-    private MergeResult apply(PreparedStatements prepared, List<Change> changes, boolean whole) throws SQLException {
+    private MergeResult apply(PreparedStatements prepared, List<Change> changes, boolean whole, long ownVersion)
+            throws SQLException {
         local.merging(true);
         try {
-            Merger merger = new Merger(prepared, catalog, actors(), actorId(), versions.last(), whole);
+            Merger merger = new Merger(prepared, catalog, actors(), actorId(), ownVersion, whole);
             for (Change change : changes) {
                 merger.apply(change);
             }
@@ -474,7 +493,7 @@ public final class Replica implements ConnectionSetup {
         ReplicatedTable added = catalog.add(connection, table);
         if (added != null) {
             Backfill.run(connection, added, local, identity().number());
-            mergeParked(connection, added);
+            parked().restore(added);
             finishSchema(connection);
         }
     }
@@ -485,7 +504,7 @@ public final class Replica implements ConnectionSetup {
      */
     public void refresh(Connection connection, String table) throws SQLException {
         catalog.refresh(connection, table);
-        mergeParked(connection, catalog.get(table));
+        parked().restore(catalog.get(table));
         finishSchema(connection);
     }
 
@@ -532,29 +551,6 @@ public final class Replica implements ConnectionSetup {
             throw new IllegalArgumentException("not the writer connection of this replica");
         }
         return prepared;
-    }
-
-    private void mergeParked(Connection connection, ReplicatedTable table) throws SQLException {
-        PreparedStatements prepared = statements(connection);
-        byte[] key = new byte[0];
-        for (List<Change> row = DeferredChanges.next(prepared, table.name(), key); !row.isEmpty(); ) {
-            boolean incomplete =
-                    IncompleteRows.contains(prepared, table.name(), row.get(0).pk());
-            List<Change> known = row.stream()
-                    .filter(change -> !incomplete)
-                    .filter(change -> change.isSentinel() || table.columns().contains(change.cid()))
-                    .toList();
-            try {
-                merge(connection, known, true);
-                for (Change change : known) {
-                    DeferredChanges.remove(prepared, change);
-                }
-            } catch (MergeException e) {
-                log.warn("Stored changes of table {} do not fit and remain stored: {}", table.name(), e.toString());
-            }
-            key = row.get(0).pk();
-            row = DeferredChanges.next(prepared, table.name(), key);
-        }
     }
 
     private void finishSchema(Connection connection) throws SQLException {

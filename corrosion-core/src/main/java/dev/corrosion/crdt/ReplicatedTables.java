@@ -31,6 +31,9 @@ final class ReplicatedTables {
 
     private static final Logger log = LoggerFactory.getLogger(ReplicatedTables.class);
 
+    /** Highest number of a removed table. It is not used again, since a reader may still know the old columns. */
+    private static final String LAST_REMOVED = "last_removed_table";
+
     private volatile List<ReplicatedTable> committed = List.of();
     private Map<String, ReplicatedTable> current = Map.of();
 
@@ -41,6 +44,16 @@ final class ReplicatedTables {
     private final Set<String> withoutTriggers = new HashSet<>();
 
     private long self;
+
+    /** Read on demand. */
+    private @Nullable TableRoles roles;
+
+    TableRoles roles(PreparedStatements statements) throws SQLException {
+        if (roles == null) {
+            roles = new TableRoles(statements);
+        }
+        return roles;
+    }
 
     /** Returns the committed tables. Any thread. */
     List<ReplicatedTable> committed() {
@@ -122,9 +135,11 @@ final class ReplicatedTables {
         if (current.containsKey(table)) {
             return null;
         }
-        try (PreparedStatement insert =
-                connection.prepareStatement("INSERT INTO __corrosion_table (name) VALUES (?) ON CONFLICT DO NOTHING")) {
+        try (PreparedStatement insert = connection.prepareStatement(
+                "INSERT INTO __corrosion_table (name, id)"
+                        + " VALUES (?, 1 + max(?, (SELECT coalesce(max(id), 0) FROM __corrosion_table))) ON CONFLICT DO NOTHING")) {
             insert.setString(1, table);
+            insert.setLong(2, lastRemoved(connection));
             if (insert.executeUpdate() == 0) {
                 throw new UnfitRowsException("the table " + table + " was replicated and has been dropped by another"
                         + " program, while other nodes still have its rows. Restore the file from a backup, or start"
@@ -170,9 +185,14 @@ final class ReplicatedTables {
             statement.execute("DELETE FROM __corrosion_table WHERE id = " + gone.id());
         }
         ClockTables.drop(connection, gone.id());
+        InternalTables.putMeta(connection, LAST_REMOVED, Math.max(gone.id(), lastRemoved(connection)));
         Map<String, ReplicatedTable> changed = new LinkedHashMap<>(current);
         changed.remove(table);
         change(changed);
+    }
+
+    private static long lastRemoved(Connection connection) throws SQLException {
+        return Objects.requireNonNullElse(InternalTables.meta(connection, LAST_REMOVED), 0L);
     }
 
     private ReplicatedTable require(String table) {
@@ -194,6 +214,7 @@ final class ReplicatedTables {
     private void change(Map<String, ReplicatedTable> changed) {
         current = changed;
         writable.clear();
+        roles = null;
     }
 
     private static long id(Connection connection, String table) throws SQLException {

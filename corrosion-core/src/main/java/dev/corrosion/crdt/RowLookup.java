@@ -64,7 +64,7 @@ public final class RowLookup implements AutoCloseable {
         Life life = new Life();
         List<@Nullable Object> key = PackedKey.unpack(pk);
         Optional<ReplicatedTable> known = ReplicatedTable.find(tables, table);
-        if (known.isPresent() && known.get().key().size() == key.size()) {
+        if (known.isPresent() && !new KeyTypes(statements, known.get()).isForeign(pk)) {
             Set<Integer> written = readClocks(new ClockTables(known.get()), key, life);
             readValues(known.get(), key, written, life);
         }

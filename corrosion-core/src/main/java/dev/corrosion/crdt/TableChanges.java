@@ -23,6 +23,7 @@ final class TableChanges {
     private final int keyParts;
     private final String selectRows;
     private final String selectCells;
+    private @Nullable KeyTypes keyTypes;
 
     TableChanges(PreparedStatements statements, ReplicatedTable table) {
         this.statements = statements;
@@ -57,8 +58,19 @@ final class TableChanges {
         return table.name();
     }
 
+    /** See {@link KeyTypes#isForeign}. */
+    boolean hasOtherKey(byte[] pk) throws SQLException {
+        if (keyTypes == null) {
+            keyTypes = new KeyTypes(statements, table);
+        }
+        return keyTypes.isForeign(pk);
+    }
+
     /** Returns the causal length of a row; 0 if it was never seen. */
     long causalLength(byte[] pk) throws SQLException {
+        if (hasOtherKey(pk)) {
+            return 0;
+        }
         PreparedStatement select = statements.get("SELECT r.cl FROM " + clock.rows() + " r WHERE " + clock.isKey("r."));
         int index = 1;
         for (Object part : PackedKey.unpack(pk)) {

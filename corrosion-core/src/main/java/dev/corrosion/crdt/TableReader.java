@@ -1,6 +1,7 @@
 package dev.corrosion.crdt;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -103,7 +103,7 @@ final class TableReader {
             select.setString(1, table);
             try (ResultSet rows = select.executeQuery()) {
                 while (rows.next()) {
-                    String affinity = affinity(rows.getString(4), rows.getBoolean(5));
+                    String affinity = SqlValues.affinity(rows.getString(4), rows.getBoolean(5));
                     boolean mayBeRowid = rows.getBoolean(6) && rows.getString(4).equalsIgnoreCase("INTEGER");
                     columns.computeIfAbsent(rows.getString(8), name -> new ArrayList<>())
                             .add(new Column(
@@ -117,22 +117,6 @@ final class TableReader {
             }
         }
         return columns;
-    }
-
-    /** Applies SQLite's rules, https://sqlite.org/datatype3.html, section 3.1. */
-    private static String affinity(String declared, boolean strict) {
-        String type = declared.toUpperCase(Locale.ROOT);
-        if (type.contains("INT")) {
-            return "INTEGER";
-        }
-        if (type.contains("CHAR") || type.contains("CLOB") || type.contains("TEXT")) {
-            return "TEXT";
-        }
-        if (type.isEmpty() || type.contains("BLOB") || (strict && type.equals("ANY"))) {
-            return "BLOB";
-        }
-        boolean real = type.contains("REAL") || type.contains("FLOA") || type.contains("DOUB");
-        return real ? "REAL" : "NUMERIC";
     }
 
     private static List<Integer> numbers(Connection connection, long table, List<String> columns) throws SQLException {

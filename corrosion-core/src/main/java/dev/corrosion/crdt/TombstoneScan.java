@@ -26,18 +26,20 @@ final class TombstoneScan {
     private final PreparedStatements statements;
     private final ReplicatedTables catalog;
     private final Actors actors;
+    private final ParkedTombstones parkedTombstones;
 
     TombstoneScan(PreparedStatements statements, ReplicatedTables catalog, Actors actors) {
         this.statements = statements;
         this.catalog = catalog;
         this.actors = actors;
+        this.parkedTombstones = new ParkedTombstones(statements, actors);
     }
 
     /** See {@link Tombstones#reach}. */
     TombstoneBatch<Horizon> reach(Map<ActorId, Long> upTo, ScanPosition from, int records) throws SQLException {
         ClockRange range = range(from, records, table -> true);
         if (range == null) {
-            return new TombstoneBatch<>(Horizon.NONE, null);
+            return parkedTombstones.reach(upTo, from, records);
         }
         Map<ActorId, Long> versions = new HashMap<>();
         Map<String, Long> floors = new HashMap<>();
@@ -58,7 +60,7 @@ final class TombstoneScan {
     TombstoneBatch<Integer> drop(Horizon covered, ScanPosition from, int records) throws SQLException {
         ClockRange range = range(from, records, table -> covered.floors().containsKey(table.name()));
         if (range == null) {
-            return new TombstoneBatch<>(0, null);
+            return parkedTombstones.drop(covered, from, records);
         }
         List<Found> found = covered(covered, range);
         // Through the index of changes, so that no key has to leave SQLite.
@@ -150,12 +152,7 @@ final class TombstoneScan {
 
     /** Deletes stored cells of unknown columns of a deleted row: without its tombstone they would bring it back. */
     private void dropParked(ReplicatedTable table, List<@Nullable Object> key, long cl) throws SQLException {
-        PreparedStatement delete =
-                statements.get("DELETE FROM " + DeferredChanges.TABLE + " WHERE tbl = ? AND pk = ? AND cl < ?");
-        delete.setString(1, table.name());
-        delete.setBytes(2, PackedKey.pack(key));
-        delete.setLong(3, cl);
-        delete.executeUpdate();
+        parkedTombstones.dropRow(table.name(), PackedKey.pack(key), cl);
     }
 
     private static List<@Nullable Object> key(ResultSet row, int from, int parts) throws SQLException {

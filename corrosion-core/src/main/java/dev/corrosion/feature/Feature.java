@@ -51,11 +51,14 @@ public record Feature(int number) {
     /** Adds the epoch of tombstone collection to ledgers for new nodes, and forgets actors that are gone. */
     public static final Feature FORGETTING = new Feature(2);
 
+    /** Adds the exchange of table declarations, by which nodes keep the tables of other applications. */
+    public static final Feature KEPT_TABLES = new Feature(3);
+
     /** Adds what a node needs to tell whole rows from those of which values are missing. */
     public static final Feature WHOLE_ROWS = new Feature(4);
 
     /** Features that this version supports. */
-    public static final Set<Feature> SUPPORTED = Set.of(MEMBER_SOFTWARE, FORGETTING, WHOLE_ROWS);
+    public static final Set<Feature> SUPPORTED = Set.of(MEMBER_SOFTWARE, FORGETTING, KEPT_TABLES, WHOLE_ROWS);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

@@ -356,14 +356,20 @@ final class CorrosionNode implements Corrosion {
                 .writer()
                 .writeAlone(
                         connection -> {
-                            plan.complete(
-                                    SchemaMigration.apply(connection, context.replica(), schema, allowDestructive));
+                            plan.complete(SchemaMigration.apply(
+                                    connection,
+                                    context.replica(),
+                                    schema,
+                                    allowDestructive,
+                                    options.application(),
+                                    context.clock().instant()));
                             context.schema().set(List.copyOf(schema));
                             subscriptions.replaced(context.replica().tables().stream()
                                     .map(ReplicatedTable::name)
                                     .collect(Collectors.toSet()));
                         },
                         MIGRATION_TIMEOUT));
+        antiEntropy.tables().migrated();
         return plan.join();
     }
 

@@ -28,7 +28,13 @@ record StartupState(Ledger ledger, List<MemberRecord> members, TombstoneCollecto
         MemberStore.createTable(connection); // declared views may read it
         // Rows of a table that becomes replicated are changes of this actor, so this is a recorded transaction.
         replica.begin(clock.instant());
-        SchemaMigration.apply(connection, replica, options.schema(), options.allowDestructiveSchema());
+        SchemaMigration.apply(
+                connection,
+                replica,
+                options.schema(),
+                options.allowDestructiveSchema(),
+                options.application(),
+                clock.instant());
         long version = replica.finish().version();
         if (!options.cluster().bootstrap().isEmpty()) {
             InsertStatement.markClustered(connection);

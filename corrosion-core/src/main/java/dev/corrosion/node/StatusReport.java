@@ -3,7 +3,7 @@ package dev.corrosion.node;
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.ParkedRows;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.feature.Software;
 import dev.corrosion.ledger.ActorVersions;
@@ -91,7 +91,8 @@ final class StatusReport {
                 .forEach(partial -> warnings.add("version " + partial.version() + " of " + actor
                         + " has been incomplete since " + partial.since()
                         + ": it is requested again, but no connected member has the rest")));
-        warnings.addAll(parts.context().database().read(Replica::deferredChanges));
+        warnings.addAll(parts.antiEntropy().tables().conflicts());
+        warnings.addAll(parts.context().database().read(ParkedRows::warnings));
         warnings.addAll(parts.verifier().warnings());
         warnings.addAll(parts.stalls().stalled());
         warnings.addAll(parts.replication().applier().holdBack().warnings());

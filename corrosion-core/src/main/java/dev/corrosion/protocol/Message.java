@@ -10,5 +10,6 @@ public sealed interface Message
                 Have,
                 Want,
                 SyncMessage,
+                KnownTables,
                 AwaitVersion,
                 VersionHeld {}

@@ -73,6 +73,9 @@ public final class Wire {
             out.type(MessageType.VERSION_HELD);
             out.actor(held.actor());
             out.varint(held.version());
+        } else if (message instanceof KnownTables tables) {
+            out.type(MessageType.KNOWN_TABLES);
+            tables.write(out);
         } else if (message instanceof Have have) {
             out.type(MessageType.HAVE);
             BroadcastCodec.write(out, have.versions());
@@ -117,6 +120,7 @@ public final class Wire {
                     case VERSION_HEAD -> new VersionHead(in.actor(), in.number());
                     case AWAIT_VERSION -> new AwaitVersion(in.actor(), in.number(), in.number());
                     case VERSION_HELD -> new VersionHeld(in.actor(), in.number());
+                    case KNOWN_TABLES -> KnownTables.read(in);
                     case HAVE -> new Have(BroadcastCodec.read(in));
                     case WANT -> new Want(BroadcastCodec.read(in));
                     default -> SyncCodec.read(type, in);

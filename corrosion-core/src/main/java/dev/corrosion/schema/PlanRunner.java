@@ -2,7 +2,6 @@ package dev.corrosion.schema;
 
 import static dev.corrosion.sql.SqlNames.quote;
 
-import dev.corrosion.CorrosionException;
 import dev.corrosion.SchemaPlan.AddColumn;
 import dev.corrosion.SchemaPlan.AdoptTable;
 import dev.corrosion.SchemaPlan.CreateObject;
@@ -12,8 +11,6 @@ import dev.corrosion.SchemaPlan.DropTable;
 import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.SchemaPlan.RebuildTable;
 import dev.corrosion.SchemaPlan.Step;
-import dev.corrosion.crdt.Change;
-import dev.corrosion.crdt.ChangeReader;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.crdt.ReplicatedTable;
@@ -31,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,7 +56,14 @@ final class PlanRunner {
         for (PlannedStep planned : steps) {
             log.info("schema: {}", planned.step().description());
             try {
-                run(planned.step(), declared);
+                if (planned.step() instanceof RebuildTable rebuild) {
+                    rebuild(
+                            rebuild,
+                            planned.keeping(),
+                            declared.table(rebuild.table()).orElse(null));
+                } else {
+                    run(planned.step(), declared);
+                }
             } catch (SQLException e) {
                 throw planned.failed(e);
             } catch (UnfitRowsException e) {
@@ -85,8 +90,7 @@ final class PlanRunner {
             dropRecordingTriggers(drop.table());
             execute(step);
             refresh(drop.table());
-        } else if (step instanceof RebuildTable rebuild) {
-            rebuild(rebuild);
+
         } else if (step instanceof DropTable drop) {
             replica.drop(connection, drop.table());
             execute(step);
@@ -119,6 +123,32 @@ final class PlanRunner {
         }
     }
 
+    private void rebuild(RebuildTable step, PlannedStep.Keeping keeping, DeclaredSchema.@Nullable Table table)
+            throws SQLException {
+        if (table == null) {
+            TableReplacement.remove(connection, replica, step.table());
+        } else if (keeping == PlannedStep.Keeping.EVERYTHING) {
+            TableReplacement.run(
+                    connection,
+                    replica,
+                    PresentSchema.read(connection).table(step.table()).orElseThrow(),
+                    table.name(),
+                    table.sql(),
+                    TableShapes.of(table).orElse(null));
+        } else {
+            if (keeping == PlannedStep.Keeping.COLUMNS) {
+                replica.parked()
+                        .parkExcept(
+                                table.name(),
+                                table.columns().columns().stream()
+                                        .filter(column -> !column.generated())
+                                        .map(Column::name)
+                                        .toList());
+            }
+            rebuild(step);
+        }
+    }
+
     private void rebuild(RebuildTable rebuild) throws SQLException {
         boolean needsWritten = rebuild.sql().stream().anyMatch(sql -> sql.contains(TableRebuild.WRITTEN));
         try (Statement statement = connection.createStatement()) {
@@ -138,22 +168,21 @@ final class PlanRunner {
     }
 
     private void noteWrittenCells(String table) throws SQLException {
-        ReplicatedTable replicated = replicated(table)
-                .orElseThrow(() -> new CorrosionException("the table " + table + " is not replicated"));
+
         List<Column> key = TableColumns.read(connection, table).key();
         try (Statement statement = connection.createStatement()) {
             statement.execute(TableRebuild.createWritten(key));
         }
         String insert = "INSERT INTO " + TableRebuild.WRITTEN + " VALUES (?" + ", ?".repeat(key.size()) + ")";
         try (PreparedStatement written = connection.prepareStatement(insert)) {
-            for (Change change : ChangeReader.all(connection, List.of(replicated))) {
+            replica.parked().forEachChange(table, change -> {
                 int index = 1;
                 written.setString(index++, change.cid());
                 for (Object part : PackedKey.unpack(change.pk())) {
                     SqlValues.bind(written, index++, part);
                 }
                 written.executeUpdate();
-            }
+            });
         }
     }
 

@@ -12,11 +12,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param statement statement that requires the step; null if the cause is a missing declaration
  * @param at part of the statement that requires it; null for the whole statement
+ * @param keeping how the step saves what the table loses
  */
 record PlannedStep(
         Step step,
         @Nullable SchemaStatement statement,
-        @Nullable SqlToken at) {
+        @Nullable SqlToken at,
+        Keeping keeping) {
+
+    enum Keeping {
+        NOTHING,
+        /** The cells of lost columns are parked. */
+        COLUMNS,
+        /** The table is not this application's: see {@link TableReplacement}. */
+        EVERYTHING
+    }
 
     /** Returns a description with source and line. */
     String describe() {

@@ -1,6 +1,7 @@
 package dev.corrosion.schema;
 
 import dev.corrosion.SchemaPlan.Kind;
+import dev.corrosion.crdt.TableRoles;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
@@ -11,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Current schema of the database, without the node's own tables, indexes and triggers. */
 record PresentSchema(List<Item> items) {
@@ -31,6 +34,11 @@ record PresentSchema(List<Item> items) {
 
         boolean is(Kind kind, String otherName) {
             return type.equals(kind.toString()) && SqlNames.same(name, otherName);
+        }
+
+        /** Returns whether this is one of the {@link KeptTables}. */
+        boolean isKept() {
+            return type.equals(TABLE) && sql.contains(TableRoles.KEPT_KEY);
         }
 
         boolean isUniqueIndex() {
@@ -63,6 +71,27 @@ record PresentSchema(List<Item> items) {
             }
         }
         return new PresentSchema(List.copyOf(items));
+    }
+
+    /** Returns the names of the replicated tables as the running transaction sees them. */
+    static Set<String> replicated(Connection connection) throws SQLException {
+        Set<String> names = new TreeSet<>();
+        if (!TableColumns.read(connection, INTERNAL + "_table").columns().isEmpty()) {
+            try (Statement statement = connection.createStatement();
+                    ResultSet rows = statement.executeQuery("SELECT name FROM " + INTERNAL + "_table")) {
+                while (rows.next()) {
+                    names.add(rows.getString(1));
+                }
+            }
+        }
+        return names;
+    }
+
+    /** Returns the table, view or index with this name; triggers have a separate namespace. */
+    Optional<Item> named(String name) {
+        return items.stream()
+                .filter(item -> SqlNames.same(item.name(), name) && !item.is(Kind.TRIGGER, name))
+                .findFirst();
     }
 
     Optional<Item> find(Kind kind, String name) {

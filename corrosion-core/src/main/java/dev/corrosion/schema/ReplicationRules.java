@@ -17,6 +17,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,9 +66,13 @@ final class ReplicationRules {
         return PROVIDED.contains(table);
     }
 
+    static boolean isReserved(String name) {
+        return !isProvided(name) && RESERVED.stream().anyMatch(SqlNames.lower(name)::startsWith);
+    }
+
     /** Rejects names reserved for the node's own tables and triggers. */
     static void checkName(SchemaStatement statement, String name) {
-        if (!isProvided(name) && RESERVED.stream().anyMatch(SqlNames.lower(name)::startsWith)) {
+        if (isReserved(name)) {
             throw statement.refused(
                     name + ": names that begin with " + String.join(" or ", RESERVED) + " are reserved");
         }
@@ -206,12 +211,17 @@ final class ReplicationRules {
     }
 
     private void checkChecks() throws SQLException {
-        List<SqlToken> tokens = table.statement().tokens();
-        for (int i = 0; i + 1 < tokens.size(); i++) {
-            if (tokens.get(i).is("CHECK") && tokens.get(i + 1).is("(")) {
-                checkCheck(tokens.get(i), tokens.subList(i + 1, closing(tokens, i + 1) + 1));
-            }
+        for (List<SqlToken> check : checks(table.statement().tokens())) {
+            checkCheck(check.get(0), check.subList(1, check.size()));
         }
+    }
+
+    /** Returns each CHECK of a statement with its expression. */
+    static List<List<SqlToken>> checks(List<SqlToken> tokens) {
+        return IntStream.range(0, tokens.size() - 1)
+                .filter(i -> tokens.get(i).is("CHECK") && tokens.get(i + 1).is("("))
+                .mapToObj(i -> tokens.subList(i, closing(tokens, i + 1) + 1))
+                .toList();
     }
 
     private static int closing(List<SqlToken> tokens, int open) {
@@ -228,9 +238,7 @@ final class ReplicationRules {
     /** @param expression expression with its parentheses */
     private void checkCheck(SqlToken at, List<SqlToken> expression) throws SQLException {
         List<Column> used = table.columns().columns().stream()
-                .filter(column -> expression.stream()
-                        .anyMatch(token -> (token.kind() == SqlToken.Kind.WORD || token.kind() == SqlToken.Kind.QUOTED)
-                                && SqlNames.same(token.name(), column.name())))
+                .filter(column -> TableBody.mentions(expression, column.name()))
                 .toList();
         if (used.size() > 1) {
             throw refused(

@@ -21,6 +21,9 @@ record SchemaMemory(Set<Entry> entries) {
 
     private static final String NAME = "__corrosion_schema";
 
+    /** Type of a second entry for each table of the present schema. Earlier versions delete it. */
+    private static final String DECLARED_NOW = "declared";
+
     /**
      * Declared object.
      *
@@ -57,6 +60,10 @@ record SchemaMemory(Set<Entry> entries) {
         return has(PresentSchema.TABLE, name);
     }
 
+    boolean isDeclaredNow(String table) {
+        return has(DECLARED_NOW, table);
+    }
+
     private boolean has(String type, String name) {
         return entries.stream().anyMatch(entry -> entry.type().equals(type) && SqlNames.same(entry.name(), name));
     }
@@ -65,16 +72,21 @@ record SchemaMemory(Set<Entry> entries) {
      * Stores the declared objects, and the previously declared ones that still exist.
      *
      * @param present database after the migration
+     * @param giveUp whether tables that are no longer declared stop being this application's
      */
-    void update(Connection connection, DeclaredSchema declared, PresentSchema present) throws SQLException {
+    void update(Connection connection, DeclaredSchema declared, PresentSchema present, boolean giveUp)
+            throws SQLException {
         SchemaMemory now = new SchemaMemory(new HashSet<>());
         declared.tables().forEach(one -> now.entries.add(new Entry(PresentSchema.TABLE, one.name(), one.sql())));
+        declared.tables().forEach(one -> now.entries.add(new Entry(DECLARED_NOW, one.name(), "")));
         declared.others().forEach(one -> now.entries.add(new Entry(one.kind().toString(), one.name(), one.sql())));
         for (Entry entry : entries) {
             Optional<PresentSchema.Item> kept = present.items().stream()
                     .filter(item -> item.type().equals(entry.type()) && SqlNames.same(item.name(), entry.name()))
                     .findFirst();
-            if (kept.isPresent() && !now.has(entry.type(), entry.name())) {
+            boolean givenUp =
+                    giveUp && entry.type().equals(PresentSchema.TABLE) && !ReplicationRules.isProvided(entry.name());
+            if (kept.isPresent() && !givenUp && !now.has(entry.type(), entry.name())) {
                 now.entries.add(entry);
             }
         }
@@ -83,7 +95,7 @@ record SchemaMemory(Set<Entry> entries) {
         }
     }
 
-    private void write(Connection connection) throws SQLException {
+    void write(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE IF NOT EXISTS " + NAME + " (type TEXT NOT NULL, name TEXT NOT NULL,"
                     + " sql TEXT NOT NULL, PRIMARY KEY (type, name)) WITHOUT ROWID");

@@ -6,7 +6,6 @@ import dev.corrosion.SchemaPlan;
 import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.crdt.ReplicatedTable;
-import dev.corrosion.schema.SchemaMemory.Entry;
 import dev.corrosion.store.SqlErrors;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,9 +13,11 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConfig;
@@ -46,10 +47,7 @@ public final class SchemaMigration {
         try (Connection connection = openToRead(database)) {
             connection.setAutoCommit(false);
             SchemaMemory memory = SchemaMemory.read(connection);
-            Set<String> replicated = memory.entries().stream()
-                    .filter(entry -> entry.type().equals(PresentSchema.TABLE))
-                    .map(Entry::name)
-                    .collect(Collectors.toSet());
+            Set<String> replicated = PresentSchema.replicated(connection);
             PresentSchema present = PresentSchema.read(connection);
             return asPlan(
                     new SchemaPlanner(connection, declared, present, memory, replicated, allowDestructive).plan());
@@ -82,11 +80,17 @@ public final class SchemaMigration {
      * replicated yet, its rows become changes. Nothing else is recorded.
      *
      * @param allowDestructive whether columns and tables may be dropped or changed
+     * @param application name under which other nodes learn the declarations
      * @return executed plan
      * @throws SchemaException with source, line and reason
      */
     public static SchemaPlan apply(
-            Connection connection, Replica replica, List<SchemaSource> sources, boolean allowDestructive) {
+            Connection connection,
+            Replica replica,
+            List<SchemaSource> sources,
+            boolean allowDestructive,
+            String application,
+            Instant now) {
         DeclaredSchema declared = DeclaredSchema.read(sources);
         try {
             SchemaMemory memory = SchemaMemory.read(connection);
@@ -100,11 +104,25 @@ public final class SchemaMigration {
             }
             logDifferences(declared, present, memory, replicated, allowDestructive);
             new PlanRunner(connection, replica).run(steps, declared);
-            memory.update(connection, declared, PresentSchema.read(connection));
+            memory.update(
+                    connection, declared, PresentSchema.read(connection), allowDestructive && declared.hasOwnTables());
+            new KeptTables(connection, replica, application).declare(declared, now);
             return asPlan(steps);
         } catch (SQLException e) {
             throw new SchemaException("failed to apply the schema: " + SqlErrors.reason(e), e);
         }
+    }
+
+    /**
+     * Prepares the copy of a peer's database for {@link #apply}, which then takes its tables for those of others, and drops
+     * the peer's indexes, views and triggers unless this node declares them too.
+     */
+    public static void disown(Connection copy) throws SQLException {
+        new SchemaMemory(SchemaMemory.read(copy).entries().stream()
+                        .filter(entry -> Stream.of(Kind.values())
+                                .anyMatch(kind -> kind.toString().equals(entry.type())))
+                        .collect(Collectors.toSet()))
+                .write(copy);
     }
 
     private static SchemaPlan asPlan(List<PlannedStep> steps) {
@@ -132,7 +150,9 @@ public final class SchemaMigration {
             Set<String> replicated,
             boolean allowDestructive) {
         List<String> undeclared = replicated.stream()
-                .filter(table -> declared.table(table).isEmpty() && !ReplicationRules.isProvided(table))
+                .filter(table -> declared.table(table).isEmpty()
+                        && memory.isDeclaredNow(table)
+                        && !ReplicationRules.isProvided(table))
                 .sorted()
                 .toList();
         if (!undeclared.isEmpty() && (!allowDestructive || !declared.hasOwnTables())) {

@@ -15,8 +15,10 @@ import dev.corrosion.SchemaPlan.RebuildTable;
 import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.schema.DeclaredSchema.Other;
 import dev.corrosion.schema.DeclaredSchema.Table;
+import dev.corrosion.schema.PlannedStep.Keeping;
 import dev.corrosion.schema.PresentSchema.Item;
 import dev.corrosion.schema.TableColumns.Column;
+import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
@@ -42,7 +44,8 @@ final class SchemaPlanner {
     private final PresentSchema present;
     private final SchemaMemory memory;
     private final Set<String> replicated;
-    private final boolean allowDestructive;
+    /** Whether undeclared tables and columns are deleted. Never in a cluster, which relies on each node's ledger. */
+    private final boolean discards;
 
     /** Indexes, views and triggers dropped by a step of the plan. */
     private final Set<Item> dropped = new LinkedHashSet<>();
@@ -56,13 +59,14 @@ final class SchemaPlanner {
             PresentSchema present,
             SchemaMemory memory,
             Set<String> replicated,
-            boolean allowDestructive) {
+            boolean allowDestructive)
+            throws SQLException {
         this.connection = connection;
         this.declared = declared;
         this.present = present;
         this.memory = memory;
         this.replicated = replicated;
-        this.allowDestructive = allowDestructive;
+        this.discards = allowDestructive && !InsertStatement.isClustered(connection);
     }
 
     /** @throws SchemaException if no plan leads to the declared schema */
@@ -77,11 +81,11 @@ final class SchemaPlanner {
     }
 
     private void add(Step step) {
-        steps.add(new PlannedStep(step, null, null));
+        steps.add(new PlannedStep(step, null, null, Keeping.NOTHING));
     }
 
     private void add(Step step, SchemaStatement statement) {
-        steps.add(new PlannedStep(step, statement, null));
+        steps.add(new PlannedStep(step, statement, null, Keeping.NOTHING));
     }
 
     /** Drops triggers before their views and tables, which would drop them implicitly. */
@@ -106,7 +110,9 @@ final class SchemaPlanner {
 
     /** Returns whether the object stays because its table, which is no longer declared, stays. */
     private boolean staysWithItsTable(Item item) {
-        return present.table(item.target()).isPresent()
+        return declared.table(item.name()).isEmpty()
+                && memory.hasTable(item.target())
+                && present.table(item.target()).isPresent()
                 && declared.table(item.target()).isEmpty();
     }
 
@@ -114,6 +120,12 @@ final class SchemaPlanner {
         Item there = present.table(table.name()).orElse(null);
         if (there == null) {
             add(new CreateTable(table.name(), List.of(table.sql())), table.statement());
+            return;
+        }
+        if (isOfOthers(there)) {
+            if (!there.sql().equals(table.sql())) {
+                replace(there, "it was kept for others and is declared now", List.of(table.sql()), table.statement());
+            }
             return;
         }
         if (!there.name().equals(table.name())) {
@@ -128,6 +140,16 @@ final class SchemaPlanner {
         if (!replicated.contains(table.name())) {
             add(new AdoptTable(table.name()), table.statement());
         }
+    }
+
+    private boolean isOfOthers(Item table) {
+        return table.isKept() || (replicated.contains(table.name()) && !memory.hasTable(table.name()));
+    }
+
+    private void replace(Item table, String reason, List<String> sql, SchemaStatement statement) {
+        dropped.addAll(present.dependents(table.name()));
+        steps.add(new PlannedStep(
+                new RebuildTable(table.name(), List.of(reason), false, sql), statement, null, Keeping.EVERYTHING));
     }
 
     private void refuseUniqueIndexes(Table table) {
@@ -163,8 +185,12 @@ final class SchemaPlanner {
         List<String> alterations = new ArrayList<>(additions.values());
         alterations.addAll(removals.values());
         boolean stored = difference.added().stream().anyMatch(Column::stored); // not possible in a table with rows
-        if (stored || !difference.changes().isEmpty() || !canAlter(table, there, alterations)) {
-            rebuild(table, columns, difference);
+        boolean keeps = !discards && replicated.contains(table.name());
+        if ((keeps && !difference.lost().isEmpty())
+                || stored
+                || !difference.changes().isEmpty()
+                || !canAlter(table, there, alterations)) {
+            rebuild(table, columns, difference, keeps);
             return;
         }
         additions.forEach((column, sql) -> add(new AddColumn(table.name(), column, List.of(sql)), table.statement()));
@@ -191,21 +217,25 @@ final class SchemaPlanner {
         return Scratch.takes(before, alterations);
     }
 
-    private void rebuild(Table table, TableColumns columns, TableDifference difference) {
+    private void rebuild(Table table, TableColumns columns, TableDifference difference, boolean keeps) {
         List<String> reasons = new ArrayList<>();
         difference.added().forEach(column -> reasons.add("the column " + column.name() + " is new"));
-        difference.lost().forEach(column -> reasons.add("the column " + column.name() + " is no longer declared"));
+        difference
+                .lost()
+                .forEach(column -> reasons.add("the column " + column.name() + " is no longer declared"
+                        + (keeps && !column.generated() ? ", its values are kept and passed on" : "")));
         difference.changes().forEach(change -> reasons.add(change.what()));
         boolean knownCells = replicated.contains(table.name());
         Step step = new RebuildTable(
                 table.name(),
                 reasons,
-                !difference.lost().isEmpty() || !difference.changes().isEmpty(),
+                (!keeps && !difference.lost().isEmpty())
+                        || !difference.changes().isEmpty(),
                 TableRebuild.sql(table, columns, knownCells, kept(table.name())));
         SqlToken at = difference.changes().isEmpty()
                 ? null
                 : difference.changes().get(0).at();
-        steps.add(new PlannedStep(step, table.statement(), at));
+        steps.add(new PlannedStep(step, table.statement(), at, keeps ? Keeping.COLUMNS : Keeping.NOTHING));
     }
 
     /** Returns the indexes and triggers of a table or view that no step drops. */
@@ -217,11 +247,11 @@ final class SchemaPlanner {
 
     /** A schema without any table is more likely a mistake than a request to drop everything. */
     private void dropTables() {
-        if (!allowDestructive || !declared.hasOwnTables()) {
+        if (!discards || !declared.hasOwnTables()) {
             return;
         }
         for (Item item : present.items()) {
-            boolean ours = memory.hasTable(item.name()) || replicated.contains(item.name());
+            boolean ours = memory.hasTable(item.name());
             if (item.type().equals(PresentSchema.TABLE)
                     && ours
                     && !ReplicationRules.isProvided(item.name())
@@ -233,6 +263,16 @@ final class SchemaPlanner {
 
     private void createOthers() {
         for (Other other : declared.others()) {
+            Item table = other.kind() == Kind.TRIGGER
+                    ? null
+                    : present.table(other.name()).orElse(null);
+            if (table != null && !discards && replicated.contains(table.name())) {
+                replace(
+                        table,
+                        "the " + other.kind() + " takes its name, its rows are kept and passed on",
+                        List.of("DROP TABLE " + quote(table.name())),
+                        other.statement());
+            }
             Item there = present.find(other.kind(), other.name()).orElse(null);
             if (there == null || dropped.contains(there)) {
                 List<String> sql = new ArrayList<>(List.of(other.sql()));

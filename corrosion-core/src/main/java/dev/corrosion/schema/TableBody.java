@@ -81,6 +81,12 @@ record TableBody(List<Definition> definitions, String options) {
                 .collect(Collectors.joining(" "));
     }
 
+    static boolean mentions(List<SqlToken> tokens, String name) {
+        return tokens.stream()
+                .anyMatch(token -> (token.kind() == SqlToken.Kind.WORD || token.kind() == SqlToken.Kind.QUOTED)
+                        && SqlNames.same(token.name(), name));
+    }
+
     Optional<Definition> column(String name) {
         return definitions.stream().filter(one -> one.isColumn(name)).findFirst();
     }

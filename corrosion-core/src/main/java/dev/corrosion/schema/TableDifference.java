@@ -48,7 +48,7 @@ record TableDifference(List<Column> added, List<Column> lost, List<Change> chang
         }
         Set<String> changed = addChangedColumns(declared, present, changes);
         addChangedText(declared, present, presentBody, changed, changes);
-        addTextOfOld(declared, presentBody, changes);
+        addTextOfOld(declared, presentBody, lost, changes);
         return new TableDifference(added, lost, List.copyOf(changes));
     }
 
@@ -123,10 +123,13 @@ record TableDifference(List<Column> added, List<Column> lost, List<Change> chang
         }
     }
 
-    private static void addTextOfOld(Table declared, TableBody presentBody, List<Change> changes) {
+    /** A constraint of a lost column goes with it. */
+    private static void addTextOfOld(Table declared, TableBody presentBody, List<Column> lost, List<Change> changes) {
         Set<String> after = normal(declared.body());
         for (Definition definition : presentBody.definitions()) {
-            if (definition.isConstraint() && !after.contains(definition.normal())) {
+            if (definition.isConstraint()
+                    && !after.contains(definition.normal())
+                    && lost.stream().noneMatch(column -> TableBody.mentions(definition.tokens(), column.name()))) {
                 changes.add(new Change(null, "the database also has '" + definition.normal() + "'"));
             }
         }

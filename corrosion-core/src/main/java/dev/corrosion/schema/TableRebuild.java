@@ -53,16 +53,22 @@ final class TableRebuild {
             }
         }
         List<String> sql = new ArrayList<>();
-        sql.add(create(table));
+        sql.add(create(table.sql()));
         sql.add("INSERT INTO " + quote(NEW) + " (" + String.join(", ", copied.keySet()) + ") SELECT "
                 + String.join(", ", copied.values()) + " FROM " + quote(table.name()));
-        sql.add("DROP TABLE " + quote(table.name()));
-        // Otherwise the renaming fails if a view names the table, which does not exist at that moment.
-        sql.add("PRAGMA legacy_alter_table = ON");
-        sql.add("ALTER TABLE " + quote(NEW) + " RENAME TO " + quote(table.name()));
-        sql.add("PRAGMA legacy_alter_table = OFF");
+        sql.addAll(swap(table.name()));
         kept.forEach(item -> sql.add(item.sql()));
         return sql;
+    }
+
+    /** Returns the statements that put {@link #NEW} in the place of a table. */
+    static List<String> swap(String table) {
+        return List.of(
+                "DROP TABLE " + quote(table),
+                // Otherwise the renaming fails if a view names the table, which does not exist at that moment.
+                "PRAGMA legacy_alter_table = ON",
+                "ALTER TABLE " + quote(NEW) + " RENAME TO " + quote(table),
+                "PRAGMA legacy_alter_table = OFF");
     }
 
     private static boolean sameDefault(Column column, Column before) {
@@ -112,14 +118,15 @@ final class TableRebuild {
         }
     }
 
-    private static String create(Table table) {
-        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(table.sql());
+    /** Returns a CREATE TABLE statement with the name {@link #NEW}. */
+    static String create(String sql) {
+        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(sql);
         int open = 0;
         while (!tokens.get(open).is("(")) {
             open++;
         }
         return "CREATE TABLE " + quote(NEW) + " "
-                + table.sql().substring(tokens.get(open).start());
+                + sql.substring(tokens.get(open).start());
     }
 
     /** Replaces the temporary table name in SQLite's message. */

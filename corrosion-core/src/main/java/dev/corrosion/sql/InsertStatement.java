@@ -20,13 +20,17 @@ public final class InsertStatement {
     /** Name of the entry in {@code __corrosion_meta} that exists once the node has been configured with peers. */
     private static final String CLUSTERED = "clustered";
 
+    private static final String IS_CLUSTERED = "EXISTS (SELECT 1 FROM __corrosion_meta WHERE name = '" + CLUSTERED
+            + "') OR (SELECT count(*) FROM __corrosion_actor) > 1";
+
+    private static final String HAS_MEMBERS = "(SELECT count(*) FROM __corrosion_member) > 1";
+
     /**
      * SQL expression for a new id: NULL, for which SQLite assigns the next one, on a node that never had or expected
      * peers.
      */
-    private static final String NEW_ID = "iif(EXISTS (SELECT 1 FROM __corrosion_meta WHERE name = '" + CLUSTERED
-            + "') OR (SELECT count(*) FROM __corrosion_member) > 1 OR (SELECT count(*) FROM __corrosion_actor) > 1,"
-            + " random() & 9007199254740991, NULL)";
+    private static final String NEW_ID =
+            "iif(" + IS_CLUSTERED + " OR " + HAS_MEMBERS + ", random() & 9007199254740991, NULL)";
 
     private final String sql;
     private final List<SqlToken> tokens;
@@ -112,6 +116,20 @@ public final class InsertStatement {
                 "INSERT INTO __corrosion_meta (name, value) VALUES (?, 1) ON CONFLICT DO NOTHING")) {
             insert.setString(1, CLUSTERED);
             insert.executeUpdate();
+        }
+    }
+
+    /** Returns whether the node of this database, which may be empty, has had or expected peers. */
+    public static boolean isClustered(Connection connection) throws SQLException {
+        String exists = "count(*) FROM sqlite_schema WHERE name = ";
+        return (holds(connection, exists + "'__corrosion_meta'") && holds(connection, IS_CLUSTERED))
+                || (holds(connection, exists + "'__corrosion_member'") && holds(connection, HAS_MEMBERS));
+    }
+
+    private static boolean holds(Connection connection, String condition) throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement("SELECT " + condition);
+                ResultSet row = select.executeQuery()) {
+            return row.next() && row.getBoolean(1);
         }
     }
 

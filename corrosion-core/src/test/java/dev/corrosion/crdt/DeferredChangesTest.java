@@ -93,7 +93,7 @@ class DeferredChangesTest {
         }
 
         List<String> deferred() {
-            return database.read(Replica::deferredChanges);
+            return database.read(DeferredChangesTest::parkedColumns);
         }
 
         List<String> rows(String sql) {
@@ -114,6 +114,18 @@ class DeferredChangesTest {
             replica = new Replica(() -> actor);
             database = Database.open(file, replica);
         }
+    }
+
+    /** Returns a line for each column that has parked changes. */
+    static List<String> parkedColumns(Connection connection) throws SQLException {
+        List<String> lines = new ArrayList<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT DISTINCT cid, tbl FROM " + DeferredChanges.TABLE)) {
+            while (row.next()) {
+                lines.add(row.getString(1) + " of the table " + row.getString(2));
+            }
+        }
+        return lines;
     }
 
     private static void run(Connection connection, String sql) throws SQLException {

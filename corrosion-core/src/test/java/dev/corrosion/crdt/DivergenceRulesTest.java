@@ -9,6 +9,7 @@ import dev.corrosion.SchemaException;
 import dev.corrosion.schema.SchemaMigration;
 import java.nio.file.Path;
 import java.sql.DriverManager;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -189,7 +190,8 @@ class DivergenceRulesTest {
         assertThatThrownBy(() -> one.database()
                         .write(c -> {
                             one.replica().begin("7");
-                            SchemaMigration.apply(c, one.replica(), List.of(new SchemaSource("test", sql)), false);
+                            SchemaMigration.apply(
+                                    c, one.replica(), List.of(new SchemaSource("test", sql)), false, "", Instant.EPOCH);
                             return one.replica().finish();
                         })
                         .join())

@@ -170,7 +170,7 @@ final class ModelledNode extends ModelledSite {
 
     /** Describes deferred changes, incomplete versions and gaps. */
     List<String> unfinished() {
-        List<String> left = new ArrayList<>(database.read(Replica::deferredChanges));
+        List<String> left = new ArrayList<>(database.read(DeferredChangesTest::parkedColumns));
         database.read(PartialVersions::list)
                 .forEach((actor, parts) -> left.add("parts of versions " + parts + " of " + actor));
         holds().forEach((actor, held) -> {

@@ -235,8 +235,8 @@ class TombstonesTest {
         write("INSERT INTO z SELECT value FROM " + upTo(5));
         long later = write("DELETE FROM z");
         assertThat(replica.tables())
-                .as("a table that reuses the number of a dropped one")
-                .anyMatch(table -> table.id() == 2);
+                .as("a reader may still know the dropped table by its number")
+                .noneMatch(table -> table.id() == 2);
         Horizon reach = reachOfAll(later, inU, 2);
         assertThat(reach).isEqualTo(new Horizon(Map.of(SELF, later), Map.of("z", 2L)));
         assertThat(dropAll(reach, inU, 2)).isEqualTo(5);

@@ -78,13 +78,15 @@ class LiveMigrationTest {
             node.write(Statement.of("INSERT INTO todo (id, title) VALUES ('1', 'kept')"));
             List<SchemaSource> invalid =
                     List.of(new SchemaSource("broken.sql", "CREATE TABLE a (id TEXT PRIMARY KEY);\nCREATE TABEL b;"));
+            List<SchemaSource> otherTitle =
+                    List.of(new SchemaSource("new", "CREATE TABLE todo (id TEXT PRIMARY KEY, title INT)"));
             List<SchemaSource> withoutTitle =
                     List.of(new SchemaSource("new", "CREATE TABLE todo (id TEXT PRIMARY KEY)"));
 
             assertThatThrownBy(() -> node.migrate(invalid, false))
                     .isInstanceOf(SchemaException.class)
                     .hasMessageContaining("broken.sql, line 2");
-            assertThatThrownBy(() -> node.migrate(withoutTitle, false))
+            assertThatThrownBy(() -> node.migrate(otherTitle, false))
                     .isInstanceOf(SchemaException.class)
                     .hasMessageContaining("title");
 

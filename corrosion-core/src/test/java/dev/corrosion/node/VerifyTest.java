@@ -410,7 +410,7 @@ class VerifyTest {
     @Test
     void skipsTablesAndColumnsOfOnlyOneNode() {
         String old = "CREATE TABLE item (id TEXT PRIMARY KEY, name TEXT, n INTEGER DEFAULT 1);"
-                + "CREATE TABLE keyed (id TEXT PRIMARY KEY);";
+                + "CREATE TABLE keyed (id TEXT PRIMARY KEY); CREATE VIEW extra AS SELECT 1;";
         a = cluster.start(cluster.withoutSchema("a", NO_SECRET).schema(old));
         b = cluster.start(cluster.withoutSchema("b", NO_SECRET)
                 .schema("CREATE TABLE item (id TEXT PRIMARY KEY, name TEXT, n INTEGER DEFAULT 2, more TEXT);"

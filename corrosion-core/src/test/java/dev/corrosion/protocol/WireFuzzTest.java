@@ -7,6 +7,11 @@ class WireFuzzTest {
 
     @Test
     void acceptsOrRejectsArbitraryBytesWithinBudget() {
-        Fuzzing.run("wire", WireTest.messages().map(Wire::encode).toList(), WireFuzz::fuzzerTestOneInput);
+        Fuzzing.run(
+                "wire",
+                WireTest.messages()
+                        .map(message -> Wire.payload(message).complete())
+                        .toList(),
+                WireFuzz::fuzzerTestOneInput);
     }
 }

@@ -69,6 +69,16 @@ class WireTest {
                 new Want(List.of(new VersionId(B, 1L << 40))),
                 new SyncDigest(new Fingerprint(-1, 1), new Fingerprint(Long.MIN_VALUE, 7)),
                 new SyncEqual(),
+                new KnownTables(
+                        List.of(-1L),
+                        7,
+                        List.of(new TableDeclaration(
+                                "shop",
+                                new TableShape(
+                                        "größe",
+                                        List.of(new TableShape.Column("id", "TEXT", 1, "''", "", "STRICT")),
+                                        true),
+                                5))),
                 new SyncBuckets(List.of(1L, -1L, 0L, Long.MAX_VALUE), new Fingerprint(3, 4)),
                 SyncRequest.ofAll(HOLDS, new Horizon(Map.of(A, 7L), Map.of("todo", 4L))),
                 new SyncRequest(8, Set.of(0, 9, 255), -5, HOLDS, new Fingerprint(5, 6), null),
@@ -141,13 +151,13 @@ class WireTest {
     @ParameterizedTest
     @MethodSource("messages")
     void decodesEncodedMessage(Message message) {
-        assertThat(Wire.decode(Wire.encode(message))).isEqualTo(message);
+        assertThat(Wire.decode(Wire.payload(message).complete())).isEqualTo(message);
     }
 
     @ParameterizedTest
     @MethodSource("messages")
     void rejectsTruncatedAndExtendedMessages(Message message) {
-        byte[] bytes = Wire.encode(message);
+        byte[] bytes = Wire.payload(message).complete();
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
             assertThatExceptionOfType(ProtocolException.class).isThrownBy(() -> Wire.decode(cut));
@@ -160,7 +170,7 @@ class WireTest {
     @MethodSource("messages")
     void decodesOrRejectsCorruptedMessages(Message message) {
         Random random = new Random(42);
-        byte[] bytes = Wire.encode(message);
+        byte[] bytes = Wire.payload(message).complete();
         for (int round = 0; round < 5_000; round++) {
             byte[] mutated = bytes.clone();
             for (int i = 0; i <= random.nextInt(3); i++) {

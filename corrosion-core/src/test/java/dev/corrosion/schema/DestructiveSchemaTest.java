@@ -34,11 +34,11 @@ class DestructiveSchemaTest extends SchemaTestBase {
         List<Row> before = schemaRows();
 
         assertThatThrownBy(() -> migrate("-- new\nCREATE TABLE t (\n  id TEXT PRIMARY KEY,\n  a TEXT,\n  b);\n"
-                        + "CREATE TABLE u (id TEXT PRIMARY KEY);CREATE TABLE fresh (id TEXT PRIMARY KEY)"))
+                        + "CREATE TABLE u (id TEXT PRIMARY KEY, c INT);CREATE TABLE fresh (id TEXT PRIMARY KEY)"))
                 .isInstanceOf(SchemaException.class)
                 .hasMessageContaining("source 1, line 4: rebuild the table t: the column a is declared with type TEXT"
                         + " instead of INT")
-                .hasMessageContaining("source 1, line 6: drop the column c of the table u")
+                .hasMessageContaining("source 1, line 6: rebuild the table u")
                 .hasMessageContaining("corrosion.schema.allow-destructive");
 
         assertThat(schemaRows()).isEqualTo(before);

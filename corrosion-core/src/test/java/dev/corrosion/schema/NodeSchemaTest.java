@@ -67,9 +67,9 @@ class NodeSchemaTest {
                 .isInstanceOf(SchemaException.class)
                 .hasMessageContaining("schema[1], line 1: ");
         assertThatThrownBy(() -> Corrosion.open(
-                        options("CREATE TABLE t (id TEXT PRIMARY KEY)").build()))
+                        options("CREATE TABLE t (id TEXT PRIMARY KEY, a TEXT)").build()))
                 .isInstanceOf(SchemaException.class)
-                .hasMessageContaining("schema, line 1: drop the column a")
+                .hasMessageContaining("schema, line 1: rebuild the table t")
                 .hasMessageContaining("corrosion.schema.allow-destructive");
 
         try (Corrosion node = Corrosion.open(options(OLD).build())) {

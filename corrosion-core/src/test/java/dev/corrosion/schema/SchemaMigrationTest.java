@@ -267,7 +267,6 @@ class SchemaMigrationTest extends SchemaTestBase {
             delimiter = '|',
             quoteCharacter = '~',
             value = {
-                "CREATE TABLE t (id TEXT PRIMARY KEY, a INT) | drop the column b of the table t",
                 "CREATE TABLE t (id TEXT PRIMARY KEY, a TEXT, b TEXT DEFAULT 'x') | type TEXT instead of INT",
                 "CREATE TABLE t (id TEXT, a INT, b TEXT DEFAULT 'x', PRIMARY KEY (id, a)) | primary key",
                 "CREATE TABLE t (id TEXT, a INT, b TEXT DEFAULT 'x', c TEXT, PRIMARY KEY (id, c)) | primary key",

@@ -51,7 +51,8 @@ class SchemaPlanTest extends SchemaTestBase {
         assertThat(plan.toString()).isEqualTo("""
             drop the view v, because its declaration has changed
             drop the index i, which is no longer declared
-            rebuild the table t: the column c is new; the column b is no longer declared; the column a is \
+            rebuild the table t: the column c is new; the column b is no longer declared, its values are \
+            kept and passed on; the column a is \
             declared with type TEXT instead of INT (destructive)
             replicate the table hand with the rows that it has
             create the table fresh

@@ -12,6 +12,7 @@ import dev.corrosion.crdt.Replica;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.Statements;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -24,6 +25,7 @@ class SchemaTestBase {
     final Path file;
     final Replica replica;
     final Database database;
+    private long migrations;
 
     SchemaTestBase(Path directory) {
         this(directory, 1);
@@ -60,7 +62,13 @@ class SchemaTestBase {
         try {
             return database.write(c -> {
                         replica.begin("7");
-                        SchemaPlan applied = SchemaMigration.apply(c, replica, sources(sources), allowDestructive);
+                        SchemaPlan applied = SchemaMigration.apply(
+                                c,
+                                replica,
+                                sources(sources),
+                                allowDestructive,
+                                "test",
+                                Instant.ofEpochMilli(++migrations));
                         replica.finish();
                         return applied;
                     })

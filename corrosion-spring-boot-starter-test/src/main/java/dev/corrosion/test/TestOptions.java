@@ -64,6 +64,7 @@ final class TestOptions {
     static CorrosionOptions.Builder like(CorrosionOptions application) {
         CorrosionOptions.Builder options = CorrosionOptions.builder()
                 .name(application.name())
+                .application(application.application())
                 .region(application.region())
                 .allowDestructiveSchema(application.allowDestructiveSchema())
                 .keepIdentity(application.keepIdentity())

@@ -23,6 +23,7 @@ class TestOptionsTest {
                 .schema("two", "CREATE TABLE b (id INTEGER NOT NULL PRIMARY KEY)")
                 .allowDestructiveSchema(true)
                 .name("shop")
+                .application("shop")
                 .region("north")
                 .syncInterval(Duration.ofSeconds(7))
                 .keepIdentity(true)

@@ -39,6 +39,7 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
     private final SyncProgress progress;
     private final SyncServer server;
     private final SyncClient client;
+    private final TableExchange tables;
 
     /** @param readers executes reads of the database */
     public AntiEntropy(
@@ -61,7 +62,9 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
         this.progress = new SyncProgress(context.ledger(), context.clock(), holdBack::expectsRows);
         this.server = new SyncServer(
                 context, readers, bandwidth, tombstones, snapshots, replication.applier()::peerHolds, holdBack);
-        SnapshotRecovery recovery = new SnapshotRecovery(context, tombstones, replication, subscriptions, server);
+        this.tables = new TableExchange(context, members, guard, subscriptions);
+        SnapshotRecovery recovery =
+                new SnapshotRecovery(context, tombstones, replication, subscriptions, server, tables);
         this.client = new SyncClient(
                 context,
                 replication.queue(),
@@ -80,6 +83,7 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
                         recovery::install),
                 progress,
                 guard,
+                tables,
                 () -> DatabaseSize.measure(context.database(), readers));
         members.addListener(client::memberChanged);
     }
@@ -123,6 +127,10 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
 
     public SyncServer server() {
         return server;
+    }
+
+    public TableExchange tables() {
+        return tables;
     }
 
     public SyncProgress progress() {

@@ -7,6 +7,7 @@ import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.snapshot.LocalChangesTransfer;
 import dev.corrosion.node.snapshot.SnapshotInstall;
 import dev.corrosion.node.tombstones.TombstoneCollector;
+import dev.corrosion.schema.ClusterTables;
 import dev.corrosion.subscription.Subscriptions;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -22,18 +23,21 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
     private final Replication replication;
     private final Subscriptions subscriptions;
     private final SyncServer server;
+    private final TableExchange tables;
 
     SnapshotRecovery(
             NodeContext context,
             TombstoneCollector tombstones,
             Replication replication,
             Subscriptions subscriptions,
-            SyncServer server) {
+            SyncServer server,
+            TableExchange tables) {
         this.context = context;
         this.tombstones = tombstones;
         this.replication = replication;
         this.subscriptions = subscriptions;
         this.server = server;
+        this.tables = tables;
     }
 
     CompletableFuture<LocalChangesTransfer.Result> install(Path snapshot) {
@@ -48,6 +52,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
     @Override
     public void replaced(Connection connection, LocalChangesTransfer.Result result) throws SQLException {
         tombstones.replaced(connection);
+        tables.stored(ClusterTables.read(connection));
         replication.applier().contentReplaced();
         context.loop().execute(() -> replication.queue().submit(new ApplyEvent.Tick()));
         context.counters().rowsLeftOut.add(result.leftOut());

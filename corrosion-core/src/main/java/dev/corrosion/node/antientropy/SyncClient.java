@@ -77,6 +77,7 @@ public final class SyncClient {
     private final SnapshotClient snapshots;
     private final SyncProgress progress;
     private final WriteGuard guard;
+    private final TableExchange tables;
     private final Supplier<CompletableFuture<DatabaseSize>> size;
     private final SyncScheduler scheduler;
     private final GapDetector gaps;
@@ -101,6 +102,7 @@ public final class SyncClient {
             SnapshotClient snapshots,
             SyncProgress progress,
             WriteGuard guard,
+            TableExchange tables,
             Supplier<CompletableFuture<DatabaseSize>> size) {
         this.self = context.self();
         this.loop = context.loop();
@@ -115,6 +117,7 @@ public final class SyncClient {
         this.snapshots = snapshots;
         this.progress = progress;
         this.guard = guard;
+        this.tables = tables;
         this.size = size;
         this.joining = isEmpty();
         this.scheduler = new SyncScheduler(
@@ -221,7 +224,9 @@ public final class SyncClient {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (found != null) {
             counters.timings.since(Timing.SYNC_ROUND, begun);
-            size.get().thenAccept(here -> loop.execute(() -> found(compare, found, here)));
+            tables.meet(compare.peer(), compare.address())
+                    .thenCompose(met -> size.get())
+                    .thenAccept(here -> loop.execute(() -> found(compare, found, here)));
         } else if (cause instanceof LedgerComparison.OtherHorizon other) {
             align(compare, other);
         } else {

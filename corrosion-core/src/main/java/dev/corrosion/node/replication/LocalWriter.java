@@ -182,6 +182,7 @@ public final class LocalWriter {
             List<Executed> executed = body.run(connection);
             LocalTransaction transaction = replica.finish();
             guard.requireOwn(transaction.tables());
+            replica.roles().requireDeclared(transaction.tables());
             WriteResult result = new WriteResult(
                     replica.actorId(),
                     transaction.version(),

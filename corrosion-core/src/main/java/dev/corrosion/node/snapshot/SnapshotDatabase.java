@@ -9,6 +9,7 @@ import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
+import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.store.DatabaseBackup;
 import java.nio.file.Path;
@@ -57,17 +58,17 @@ final class SnapshotDatabase implements AutoCloseable {
     /**
      * Opens a snapshot and converts it: sets the identity, migrates the schema, and removes what belonged to the peer
      * alone.
-     *
-     * @throws dev.corrosion.SchemaException if the declared schema cannot be applied without loss
      */
-    static SnapshotDatabase open(Path file, ActorId self, List<SchemaSource> schema) throws SQLException {
+    static SnapshotDatabase open(Path file, NodeContext context, List<SchemaSource> schema) throws SQLException {
+        ActorId self = context.self();
         Connection connection = DatabaseBackup.openExclusive(file);
         try {
             PreviousIdentity peer = transaction(connection, null, c -> Replica.assume(c, self));
             Ledger theirs = Ledger.load(connection, peer.actorId(), peer.version());
             Replica replica = Replica.offline(self);
             replica.configure(connection);
-            transaction(connection, replica, c -> prepare(c, replica, self, peer, schema));
+            transaction(connection, replica, c -> prepare(c, replica, context, peer, schema));
+            compact(connection);
             Ledger ledger = Ledger.load(connection, self, 0);
             Horizon horizon = transaction(connection, replica, c -> {
                 Tombstones tombstones = replica.tombstones(c);
@@ -82,9 +83,13 @@ final class SnapshotDatabase implements AutoCloseable {
     }
 
     private static boolean prepare(
-            Connection connection, Replica replica, ActorId self, PreviousIdentity peer, List<SchemaSource> schema)
+            Connection connection,
+            Replica replica,
+            NodeContext context,
+            PreviousIdentity peer,
+            List<SchemaSource> schema)
             throws SQLException {
-        Ledger.forget(connection, self);
+        Ledger.forget(connection, context.self());
         Ledger.forget(connection, peer.actorId());
         Ledger.adopt(connection, peer.actorId(), peer.version());
         PartialVersions.createTable(connection);
@@ -96,11 +101,32 @@ final class SnapshotDatabase implements AutoCloseable {
             }
         }
         replica.begin("0");
-        SchemaMigration.apply(connection, replica, schema, false);
+        SchemaMigration.disown(connection);
+        SchemaMigration.apply(
+                connection,
+                replica,
+                schema,
+                false,
+                context.options().application(),
+                context.clock().instant());
         if (replica.finish().version() != 0) {
             throw new SQLException("the declared schema would turn rows of the snapshot into changes of this node");
         }
         return true;
+    }
+
+    /** Tables that were rebuilt leave free pages, which would be copied into the database. */
+    private static void compact(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            boolean sparse;
+            try (ResultSet row = statement.executeQuery(
+                    "SELECT freelist_count > 64 + page_count / 10 FROM pragma_freelist_count, pragma_page_count")) {
+                sparse = row.next() && row.getBoolean(1);
+            }
+            if (sparse) {
+                statement.execute("VACUUM");
+            }
+        }
     }
 
     /** Returns the tables that are not replicated. */

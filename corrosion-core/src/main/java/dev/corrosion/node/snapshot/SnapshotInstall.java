@@ -2,6 +2,7 @@ package dev.corrosion.node.snapshot;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.crdt.Tombstones;
 import dev.corrosion.ledger.ActorVersions;
@@ -11,6 +12,8 @@ import dev.corrosion.node.members.MemberStore;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.tombstones.TombstoneEpoch;
+import dev.corrosion.schema.ClusterTables;
+import dev.corrosion.schema.KeptTables;
 import dev.corrosion.store.DatabaseBackup;
 import dev.corrosion.store.WriteTask;
 import java.nio.file.Path;
@@ -18,6 +21,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -47,6 +51,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
     private final SnapshotDatabase copy;
     private final NodeContext context;
     private final Path file;
+    private final List<SchemaSource> schema;
     private final Replica replica;
     private final Ledger ledger;
     private final TombstoneCollector tombstones;
@@ -58,25 +63,29 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes close the snapshot
     public static CompletableFuture<LocalChangesTransfer.Result> run(
             Path file, NodeContext context, TombstoneCollector tombstones, Listener listener) {
+        List<SchemaSource> schema = Objects.requireNonNull(context.schema().get());
         SnapshotDatabase copy;
         try {
-            copy = SnapshotDatabase.open(
-                    file,
-                    context.self(),
-                    Objects.requireNonNull(context.schema().get()));
+            copy = SnapshotDatabase.open(file, context, schema);
         } catch (SQLException e) {
             return CompletableFuture.failedFuture(e);
         }
-        CompletableFuture<LocalChangesTransfer.Result> installed =
-                context.database().writeInternal(new SnapshotInstall(copy, file, context, tombstones, listener));
+        CompletableFuture<LocalChangesTransfer.Result> installed = context.database()
+                .writeInternal(new SnapshotInstall(copy, file, schema, context, tombstones, listener));
         installed.whenComplete((done, failure) -> copy.close());
         return installed;
     }
 
     private SnapshotInstall(
-            SnapshotDatabase copy, Path file, NodeContext context, TombstoneCollector tombstones, Listener listener) {
+            SnapshotDatabase copy,
+            Path file,
+            List<SchemaSource> schema,
+            NodeContext context,
+            TombstoneCollector tombstones,
+            Listener listener) {
         this.copy = copy;
         this.file = file;
+        this.schema = schema;
         this.context = context;
         this.replica = context.replica();
         this.ledger = context.ledger();
@@ -93,6 +102,9 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
     @Override
     public LocalChangesTransfer.Result run(Connection connection) throws SQLException {
         live = connection;
+        if (!schema.equals(context.schema().get())) {
+            throw new CorrosionException("the schema has changed while the snapshot was prepared");
+        }
         if (!SnapshotDatabase.unreplicated(connection).isEmpty()) {
             throw new CorrosionException("the database has tables that are not replicated, and a snapshot of another"
                     + " one would delete them: " + SnapshotDatabase.unreplicated(connection));
@@ -125,6 +137,8 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         }
         Replica prepared = copy.replica();
         prepared.advanceTo(offline, replica.version());
+        new KeptTables(offline, prepared, context.options().application())
+                .learn(ClusterTables.read(connection).all());
         LocalChangesTransfer carryOver =
                 new LocalChangesTransfer(connection, replica.tables(), replica.actorId(), copy);
         LocalChangesTransfer.Result result;

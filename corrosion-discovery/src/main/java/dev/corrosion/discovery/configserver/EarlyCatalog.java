@@ -29,7 +29,8 @@ final class EarlyCatalog {
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final String TABLE = "services";
+    /** A node that only keeps the catalogue for others has its tables, but not this view. */
+    private static final String VIEW = "healthy_instances";
 
     private static final String SELECT_NAMES = "SELECT DISTINCT service FROM services WHERE namespace = ?";
 
@@ -69,8 +70,7 @@ final class EarlyCatalog {
     private List<Row> rows(Statement query) {
         return EarlyAgent.isUsed(binder)
                 ? EarlyAgent.query(binder, new DefaultResourceLoader(), query)
-                : EarlyDatabase.read(EarlyOptions.database(binder), TABLE, query)
-                        .orElse(List.of());
+                : EarlyDatabase.read(EarlyOptions.database(binder), VIEW, query).orElse(List.of());
     }
 
     private Map<String, String> metadata(String instanceId, String json) {

@@ -31,7 +31,7 @@ public final class EarlyDatabase {
 
     private static final Duration POLL = Duration.ofMillis(50);
 
-    private static final String TABLE = "SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ?";
+    private static final String TABLE = "SELECT 1 FROM sqlite_schema WHERE type IN ('table', 'view') AND name = ?";
 
     private EarlyDatabase() {}
 
@@ -46,7 +46,7 @@ public final class EarlyDatabase {
      * Runs a query on the database file, which a node may have open. Returns empty if the file or the table does not
      * exist.
      *
-     * @param table table that the query requires
+     * @param table table or view that the query requires
      * @throws CorrosionException if the file cannot be read
      */
     public static <T> Optional<List<T>> read(

@@ -37,6 +37,7 @@ final class OptionsFactory {
         CorrosionOptions.Builder options = CorrosionOptions.builder()
                 .database(properties.node().database())
                 .name(name != null ? name : applicationName)
+                .application(applicationName)
                 .region(properties.node().region())
                 .clusterId(cluster.id())
                 .host(cluster.host())

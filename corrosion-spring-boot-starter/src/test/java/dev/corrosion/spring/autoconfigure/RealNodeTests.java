@@ -221,14 +221,17 @@ class RealNodeTests {
     }
 
     @Test
-    void dropsDataOnlyIfAllowed() throws Exception {
+    void changesDataOnlyIfAllowed() throws Exception {
         Path file = Files.writeString(directory.resolve("t.sql"), "CREATE TABLE t (id TEXT PRIMARY KEY, a, b)");
         String location = "corrosion.schema.locations=file:" + file;
         runner.withPropertyValues(location).run(context -> assertThat(context).hasNotFailed());
-        Files.writeString(file, "CREATE TABLE t (id TEXT PRIMARY KEY, a)");
+        Files.writeString(file, "CREATE TABLE t (id TEXT PRIMARY KEY, a INT)");
 
         assertThat(analysisOfStart(location).getDescription())
-                .contains("t.sql, line 1", "drop the column b", "corrosion.schema.allow-destructive");
+                .contains(
+                        "t.sql, line 1",
+                        "the column a is declared with type INT",
+                        "corrosion.schema.allow-destructive");
         runner.withPropertyValues(location, "corrosion.schema.allow-destructive=true")
                 .run(context -> assertThat(context.getBean(Corrosion.class)
                                 .query(Statement.of("SELECT name FROM pragma_table_info('t')")))

@@ -1,0 +1,280 @@
+package dev.corrosion.node.antientropy;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.feature.Feature;
+import dev.corrosion.node.runtime.MemberView;
+import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.node.runtime.PeerQuota;
+import dev.corrosion.node.runtime.RateLimitedLog;
+import dev.corrosion.node.runtime.SingleReplyExchange;
+import dev.corrosion.node.security.WriteGuard;
+import dev.corrosion.protocol.KnownTables;
+import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.ProtocolException;
+import dev.corrosion.protocol.TableDeclaration;
+import dev.corrosion.protocol.Wire;
+import dev.corrosion.schema.ClusterTables;
+import dev.corrosion.schema.KeptTables;
+import dev.corrosion.schema.TableConflict;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.store.DatabaseClosedException;
+import dev.corrosion.store.WriteTask;
+import dev.corrosion.subscription.Subscriptions;
+import dev.corrosion.transport.ExchangeResponder;
+import dev.corrosion.transport.Peer;
+import java.net.InetSocketAddress;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Exchanges the declarations of tables with a peer before versions are fetched from it: once, and again when the peer has
+ * restarted or this node knows something new. Finds the conflicts among present members. Thread-safe.
+ */
+public final class TableExchange {
+
+    private static final Logger log = LoggerFactory.getLogger(TableExchange.class);
+
+    /** Requests whose declarations wait for the writer. */
+    private static final int MAX_WAITING = 8;
+
+    private static final int MAX_CONFLICTS = 10;
+
+    private final NodeContext context;
+    private final MemberView members;
+    private final WriteGuard guard;
+    private final Subscriptions subscriptions;
+    private final PeerQuota waiting;
+    private final RateLimitedLog warnings;
+    private volatile ClusterTables known;
+
+    /** The {@link #state} at the last exchange with each peer. Guarded by this, like all fields below. */
+    private final Map<ActorId, Long> told = new HashMap<>();
+
+    /** Grows when all peers are to be asked again. */
+    private long state;
+
+    /** Ids of the declarations in the present schema of each peer. */
+    private final Map<ActorId, List<Long>> schemas = new TreeMap<>();
+
+    private List<String> logged = List.of();
+
+    TableExchange(NodeContext context, MemberView members, WriteGuard guard, Subscriptions subscriptions) {
+        this.context = context;
+        this.members = members;
+        this.guard = guard;
+        this.subscriptions = subscriptions;
+        this.waiting = new PeerQuota(MAX_WAITING, 2, "declarations of tables", context.loop()::now);
+        this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, context.loop()::now);
+        this.known = context.database().read(ClusterTables::read);
+        members.addListener(this::memberChanged);
+    }
+
+    private synchronized void memberChanged(@Nullable MemberRecord before, MemberRecord after) {
+        if (!after.isPresent() || (before != null && before.startedAt() != after.startedAt())) {
+            told.remove(after.id());
+            schemas.remove(after.id());
+        }
+    }
+
+    /** Completes when the tables that a linked peer knows exist here. Does not fail: without them, changes are parked. */
+    CompletableFuture<Void> meet(ActorId peer, InetSocketAddress address) {
+        long before;
+        synchronized (this) {
+            before = state;
+            if (told.getOrDefault(peer, -1L) == before) {
+                return CompletableFuture.completedFuture(null);
+            }
+        }
+        if (!context.transport().understands(address, Feature.KEPT_TABLES)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return ask(address, false)
+                .thenCompose(digest ->
+                        digest == known.digest() ? CompletableFuture.completedFuture(digest) : ask(address, true))
+                .thenRun(() -> met(peer, before))
+                .exceptionally(failure -> {
+                    log.debug(
+                            "Failed to exchange declarations of tables with {}: {}",
+                            peer.shortId(),
+                            failure.toString());
+                    return null;
+                });
+    }
+
+    private synchronized void met(ActorId peer, long before) {
+        if (schemas.containsKey(peer)) {
+            told.put(peer, before);
+        }
+    }
+
+    /** Completes with the digest of the peer. */
+    private CompletableFuture<Long> ask(InetSocketAddress address, boolean withDeclarations) {
+        return SingleReplyExchange.ask(context.transport(), address, message(withDeclarations))
+                .thenCompose(answer -> {
+                    if (!(answer.message() instanceof KnownTables theirs)) {
+                        throw new ProtocolException(
+                                "not a reply: " + answer.message().getClass().getSimpleName());
+                    }
+                    return take(answer.from(), theirs).thenApply(done -> theirs.digest());
+                });
+    }
+
+    private KnownTables message(boolean withDeclarations) {
+        ClusterTables now = known;
+        return new KnownTables(now.own(), now.digest(), withDeclarations ? now.all() : List.of());
+    }
+
+    /** Answers a request. Does not block. */
+    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
+    public void serve(Peer from, KnownTables theirs, ExchangeResponder responder) {
+        if (!from.understands(Feature.KEPT_TABLES) || !waiting.acquire(from.actorId())) {
+            responder.fail();
+            return;
+        }
+        take(from, theirs).whenComplete((done, failure) -> waiting.release(from.actorId()));
+        KnownTables answer = message(theirs.declarations().isEmpty() && theirs.digest() != known.digest());
+        responder.send(Wire.encode(answer, from.software())).whenComplete((done, failure) -> responder.end());
+    }
+
+    private CompletableFuture<?> take(Peer from, KnownTables theirs) {
+        if (members.find(from.actorId()).filter(MemberRecord::isPresent).isPresent()
+                && note(from.actorId(), theirs.own())) {
+            logConflicts();
+        }
+        List<TableDeclaration> news = theirs.declarations().stream()
+                .filter(one -> !known.has(one)
+                        && guard.mayWrite(from.credentials(), one.shape().name()))
+                .toList();
+        return news.isEmpty() ? CompletableFuture.completedFuture(null) : learn(news);
+    }
+
+    /** Returns whether no other peer has this schema. */
+    private synchronized boolean note(ActorId peer, List<Long> schema) {
+        Optional<List<Long>> same =
+                schemas.values().stream().filter(schema::equals).findFirst();
+        schemas.put(peer, same.orElse(schema));
+        return same.isEmpty();
+    }
+
+    private record Learned(Set<String> changed, ClusterTables known) {}
+
+    private CompletableFuture<?> learn(List<TableDeclaration> news) {
+        return context.database()
+                .writeInternal(new WriteTask<Learned>() {
+                    @Override
+                    public Learned run(Connection connection) throws SQLException {
+                        Set<String> changed = news.stream().allMatch(known::has)
+                                ? Set.of()
+                                : new KeptTables(
+                                                connection,
+                                                context.replica(),
+                                                context.options().application())
+                                        .learn(news);
+                        return new Learned(changed, ClusterTables.read(connection));
+                    }
+
+                    @Override
+                    public void committed(Learned learned) {
+                        if (!learned.changed().isEmpty()) {
+                            subscriptions.replaced(learned.changed());
+                        }
+                        stored(learned.known());
+                    }
+                })
+                .whenComplete((done, failure) -> {
+                    if (failure != null && !(failure instanceof DatabaseClosedException)) {
+                        askAllAgain();
+                        warnings.warn(
+                                "Failed to create the tables of other applications; their changes are kept: {}",
+                                failure.toString());
+                    }
+                });
+    }
+
+    private synchronized void askAllAgain() {
+        state++;
+    }
+
+    /** Takes over what the database holds now. On the writer thread. */
+    void stored(ClusterTables now) {
+        synchronized (this) {
+            if (now.isSameAs(known)) {
+                return;
+            }
+            known = now;
+            state++;
+        }
+        logConflicts();
+    }
+
+    /** Tells the linked members of a schema that was applied while the node runs. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the others learn it with the next comparisons
+    public void migrated() {
+        learn(List.of()).thenRun(() -> members.members().stream()
+                .filter(MemberRecord::isPresent)
+                .forEach(member -> meet(member.id(), member.address())));
+    }
+
+    private synchronized void logConflicts() {
+        List<String> conflicts = conflicts();
+        conflicts.stream()
+                .filter(conflict -> !logged.contains(conflict))
+                .forEach(conflict -> warnings.warn("{}", conflict));
+        logged = conflicts;
+    }
+
+    private record Declarer(TableDeclaration declaration, ActorId node) {}
+
+    /** Returns a line for each table that applications with present members declare differently. */
+    public synchronized List<String> conflicts() {
+        Map<Long, ActorId> nodes = new TreeMap<>();
+        known.own().forEach(id -> nodes.put(id, context.self()));
+        schemas.forEach((peer, schema) -> schema.forEach(id -> nodes.putIfAbsent(id, peer)));
+        Map<String, List<Declarer>> byTable = new TreeMap<>();
+        nodes.forEach((id, node) -> known.find(id).ifPresent(one -> byTable.computeIfAbsent(
+                        SqlNames.lower(one.shape().name()), name -> new ArrayList<>())
+                .add(new Declarer(one, node))));
+        return byTable.values().stream()
+                .flatMap(all -> conflict(all).stream())
+                .limit(MAX_CONFLICTS)
+                .toList();
+    }
+
+    private Optional<String> conflict(List<Declarer> all) {
+        all.sort(Comparator.comparing(one -> !one.node().equals(context.self())));
+        for (Declarer a : all) {
+            for (Declarer b : all) {
+                if (TableConflict.exists(a.declaration(), b.declaration())) {
+                    return Optional.of(TableConflict.describe(
+                            name(a),
+                            a.declaration().shape(),
+                            name(b),
+                            b.declaration().shape()));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private String name(Declarer one) {
+        if (!one.declaration().application().isEmpty()) {
+            return "application " + one.declaration().application();
+        }
+        String name = one.node().equals(context.self())
+                ? context.options().name()
+                : members.find(one.node()).map(MemberRecord::name).orElse("");
+        return "node " + name + " (" + one.node().shortId() + ")";
+    }
+}

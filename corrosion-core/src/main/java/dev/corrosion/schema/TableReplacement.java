@@ -1,0 +1,94 @@
+package dev.corrosion.schema;
+
+import static dev.corrosion.sql.SqlNames.quote;
+
+import dev.corrosion.crdt.Replica;
+import dev.corrosion.protocol.TableShape;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.store.SqlErrors;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a replicated table any other definition, without its indexes and triggers, during a schema change. What the new
+ * table cannot hold is parked, so nothing is lost and no row can make it fail.
+ */
+final class TableReplacement {
+
+    private TableReplacement() {}
+
+    /** @param shape of the table that {@code sql} creates; null if it has none */
+    static void run(
+            Connection connection,
+            Replica replica,
+            PresentSchema.Item old,
+            String name,
+            String sql,
+            @Nullable TableShape shape)
+            throws SQLException {
+        TableShape before = TableShapes.of(connection, old).orElse(null);
+        try (Statement statement = connection.createStatement()) {
+            if (before != null
+                    && shape != null
+                    && keepsValues(before, shape)
+                    && copy(statement, replica, before, shape, sql)) {
+                replica.refresh(connection, name);
+            } else {
+                remove(connection, replica, old.name());
+                statement.execute(sql);
+                replica.adopt(connection, name);
+            }
+        }
+    }
+
+    /** Parks the content of a table and drops it. */
+    static void remove(Connection connection, Replica replica, String table) throws SQLException {
+        replica.parked().parkAll(table);
+        replica.drop(connection, table);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("DROP TABLE " + quote(table));
+        }
+    }
+
+    /** Returns whether rows can be copied with their clocks in place, which is much faster than merging them again. */
+    private static boolean keepsValues(TableShape before, TableShape after) {
+        return before.hasRowsOf(after)
+                && before.columns().stream().allMatch(old -> after.column(old.name())
+                        .map(column -> column.defaultValue().equals(old.defaultValue()))
+                        .orElse(true));
+    }
+
+    /** Returns false, with nothing changed, if the new table refuses a row. */
+    private static boolean copy(Statement statement, Replica replica, TableShape before, TableShape after, String sql)
+            throws SQLException {
+        List<String> common = before.columns().stream()
+                .map(TableShape.Column::name)
+                .filter(column -> after.column(column).isPresent())
+                .toList();
+        String names = common.stream().map(SqlNames::quote).collect(Collectors.joining(", "));
+        statement.execute(TableRebuild.create(sql));
+        try {
+            statement.execute("INSERT OR ABORT INTO " + TableRebuild.NEW + " (" + names + ") SELECT " + names + " FROM "
+                    + quote(before.name()));
+        } catch (SQLException e) {
+            if (SqlErrors.code(e) != SqlErrors.CONSTRAINT && SqlErrors.code(e) != SqlErrors.MISMATCH) {
+                throw e;
+            }
+            statement.execute("DROP TABLE " + TableRebuild.NEW);
+            return false;
+        }
+        replica.parked().parkExcept(before.name(), common);
+        try {
+            for (String step : TableRebuild.swap(before.name())) {
+                statement.execute(step);
+            }
+        } finally {
+            statement.execute("PRAGMA legacy_alter_table = OFF");
+        }
+        return true;
+    }
+}

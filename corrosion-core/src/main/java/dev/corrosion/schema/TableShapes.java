@@ -1,0 +1,157 @@
+package dev.corrosion.schema;
+
+import static dev.corrosion.sql.SqlNames.quote;
+
+import dev.corrosion.crdt.TableRoles;
+import dev.corrosion.protocol.TableShape;
+import dev.corrosion.protocol.TableShape.Column;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.SqlTokenizer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Converts between tables and their {@link TableShape}s. */
+final class TableShapes {
+
+    private static final Logger log = LoggerFactory.getLogger(TableShapes.class);
+
+    private TableShapes() {}
+
+    static Optional<TableShape> of(Connection connection, PresentSchema.Item table) throws SQLException {
+        return of(table.name(), table.sql(), TableColumns.read(connection, table.name()));
+    }
+
+    static Optional<TableShape> of(DeclaredSchema.Table table) {
+        return of(table.name(), table.sql(), table.columns());
+    }
+
+    /** Returns nothing for a table beyond the bounds of a shape; other nodes park its changes. */
+    private static Optional<TableShape> of(String name, String sql, TableColumns columns) {
+        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(sql);
+        TableBody body = TableBody.of(tokens);
+        List<List<SqlToken>> checks = ReplicationRules.checks(tokens);
+        try {
+            return Optional.of(new TableShape(
+                    name,
+                    columns.columns().stream()
+                            .filter(column -> !column.generated())
+                            .map(column -> column(column, body, checks))
+                            .toList(),
+                    body.options().contains("rowid")));
+        } catch (IllegalArgumentException e) {
+            log.info("Table {} is readable only on nodes that declare it: {}", name, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private static Column column(TableColumns.Column column, TableBody body, List<List<SqlToken>> checks) {
+        boolean strict = body.options().contains("strict");
+        String type = column.type().toUpperCase(Locale.ROOT);
+        List<String> constraints = new ArrayList<>();
+        if (column.notNull() && column.key() == 0) {
+            constraints.add("NOT NULL");
+        }
+        if (strict) {
+            constraints.add("STRICT");
+        }
+        checks.stream()
+                .filter(check -> TableBody.mentions(check, column.name()))
+                .forEach(check -> constraints.add(TableBody.normalize(check)));
+        String described = String.join(" ", constraints);
+        return new Column(
+                column.name(),
+                strict && type.equals("ANY") ? "" : type,
+                column.key(),
+                literal(column.defaultValue()),
+                column.key() > 0
+                        ? ""
+                        : body.column(column.name()).map(TableShapes::collation).orElse(""),
+                described.substring(0, Math.min(described.length(), TableShape.MAX_TEXT)));
+    }
+
+    private static String collation(TableBody.Definition column) {
+        List<SqlToken> tokens = column.tokens();
+        String collation = "";
+        for (int i = 0, depth = 0; i + 1 < tokens.size(); i++) {
+            depth += tokens.get(i).is("(") ? 1 : tokens.get(i).is(")") ? -1 : 0;
+            if (depth == 0 && tokens.get(i).is("COLLATE")) {
+                collation = tokens.get(i + 1).name().replace("'", "").toUpperCase(Locale.ROOT);
+            }
+        }
+        return collation.equals("BINARY") ? "" : collation;
+    }
+
+    private static String literal(@Nullable String expression) {
+        if (expression == null || TableShape.isLiteral(expression)) {
+            return Objects.requireNonNullElse(expression, "");
+        }
+        try {
+            boolean single = SqlTokenizer.tokenizeStored(expression).size() == 1;
+            return Scratch.defaultLiteral("c", "c DEFAULT " + (single ? expression : "(" + expression + ")"));
+        } catch (SQLException e) {
+            return ""; // not constant, so the column was never added to existing rows
+        }
+    }
+
+    /**
+     * Returns a shape that takes the values of all these unchanged. The first decides name and key, the last the defaults.
+     *
+     * @param shapes oldest first
+     */
+    static TableShape union(List<TableShape> shapes) {
+        TableShape first = shapes.get(0);
+        Map<String, Column> columns = new LinkedHashMap<>();
+        for (TableShape shape : shapes) {
+            if (shape.hasRowsOf(first)) {
+                for (Column column : shape.columns()) {
+                    if (column.key() == 0 || shape.equals(first)) {
+                        columns.merge(SqlNames.lower(column.name()), column, TableShapes::union);
+                    }
+                }
+            }
+        }
+        return new TableShape(
+                first.name(),
+                columns.values().stream().limit(TableShape.MAX_COLUMNS).toList(),
+                first.withoutRowid());
+    }
+
+    private static Column union(Column older, Column newer) {
+        if (older.key() > 0 || !older.name().equals(newer.name())) {
+            return older;
+        }
+        String type = older.affinity().equals(newer.affinity()) ? older.type() : "";
+        return new Column(older.name(), type, 0, newer.defaultValue(), newer.collation(), "");
+    }
+
+    /** Returns the statement for a kept table with the first columns of a shape. */
+    static String create(TableShape shape, int columns) {
+        return "CREATE TABLE " + quote(shape.name()) + " ("
+                + shape.columns().stream()
+                        .limit(columns)
+                        .map(TableShapes::definition)
+                        .collect(Collectors.joining(", "))
+                + ", " + TableRoles.KEPT_KEY
+                + shape.key().stream().map(column -> quote(column.name())).collect(Collectors.joining(", ", " (", "))"))
+                + (shape.withoutRowid() ? " WITHOUT ROWID" : "");
+    }
+
+    static String definition(Column column) {
+        return quote(column.name())
+                + (column.type().isEmpty() ? "" : " " + quote(column.type()))
+                + (column.defaultValue().isEmpty() ? "" : " DEFAULT " + column.defaultValue())
+                + (column.collation().isEmpty() ? "" : " COLLATE " + column.collation());
+    }
+}
