@@ -83,6 +83,7 @@
     <maven-surefire-plugin.version>3.5.4</maven-surefire-plugin.version>
     <maven-enforcer-plugin.version>3.6.2</maven-enforcer-plugin.version>
     <exec-maven-plugin.version>3.6.2</exec-maven-plugin.version>
+    <build-helper-maven-plugin.version>3.6.1</build-helper-maven-plugin.version>
     <flatten-maven-plugin.version>1.7.3</flatten-maven-plugin.version>
     <maven-assembly-plugin.version>3.7.1</maven-assembly-plugin.version>
     <maven-source-plugin.version>3.3.1</maven-source-plugin.version>
@@ -90,9 +91,13 @@
     <maven-gpg-plugin.version>3.2.7</maven-gpg-plugin.version>
     <gpg.skip>true</gpg.skip>
 
-    <!-- Tests with @Tag("long") or @Tag("browser") are left out, unless the profile of that name runs them alone. -->
+    <!-- Tests with the tag "long", "browser" or "benchmark" are left out, unless the profile of that name runs them alone. -->
     <test.groups/>
-    <test.excluded-groups>long,browser</test.excluded-groups>
+    <test.excluded-groups>long,browser,benchmark</test.excluded-groups>
+    <!-- Limits that only a hanging test reaches: for each method, and for each JVM, in case it ignores the interrupt. -->
+    <test.timeout>10m</test.timeout>
+    <test.fork-seconds>2400</test.fork-seconds>
+    <test.random>false</test.random>
     <!-- Whether a module has long tests. If so, the profile "long" fails when it finds none. -->
     <test.has-long>false</test.has-long>
     <!-- Test JVMs are short: the second compiler and a concurrent collector would cost more than they save. -->
@@ -232,6 +237,12 @@
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded-groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
+            <forkedProcessTimeoutInSeconds>${test.fork-seconds}</forkedProcessTimeoutInSeconds>
+            <systemPropertyVariables>
+              <test.random>${test.random}</test.random>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -242,6 +253,12 @@
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded-groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
+            <forkedProcessTimeoutInSeconds>${test.fork-seconds}</forkedProcessTimeoutInSeconds>
+            <systemPropertyVariables>
+              <test.random>${test.random}</test.random>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -353,6 +370,70 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Adds src/test of this directory to each module with tests. As a module, it would have to be built before any test. -->
+      <id>test-defaults</id>
+      <activation>
+        <file>
+          <exists>src/test/java</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.awaitility</groupId>
+          <artifactId>awaitility</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-launcher</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <version>${build-helper-maven-plugin.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>add-test-source</goal>
+                  <goal>add-test-resource</goal>
+                </goals>
+                <configuration>
+                  <sources>
+                    <source>${maven.multiModuleProjectDirectory}/src/test/java</source>
+                  </sources>
+                  <resources>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}/src/test/resources</directory>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Random seeds, to look for new faults: -Prandom or -Plong,random. CI uses fixed ones only. -->
+      <id>random</id>
+      <properties>
+        <test.random>true</test.random>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the tests with @Tag("benchmark"): they print figures that depend on the machine. CI does not run them. -->
+      <id>benchmark</id>
+      <properties>
+        <test.groups>benchmark</test.groups>
+        <test.excluded-groups>none</test.excluded-groups>
+        <test.jvm.args>-Xmx1g</test.jvm.args>
+      </properties>
+    </profile>
     <profile>
       <!-- Only the tests with @Tag("long"): many seeds, floods, fuzzing, clusters that take their time. -->
       <id>long</id>

@@ -23,7 +23,7 @@ public final class Seeds {
 
     /**
      * Returns the seeds for long tests: {@code -DNAME.seeds=FROM..TO}, or the regressions in {@code /NAME/seeds.txt},
-     * the numbers from 1, and random ones.
+     * the numbers from 1, and random ones in the profile {@code random}.
      *
      * @param fixed how many numbers from 1
      * @param random how many random ones
@@ -31,7 +31,8 @@ public final class Seeds {
     public static LongStream many(String name, int fixed, int random) {
         return configured(name).orElseGet(() -> {
             LongStream known = LongStream.concat(regressions(name), LongStream.rangeClosed(1, fixed));
-            return LongStream.concat(known, new SecureRandom().longs(random, 1, MAX_RANDOM))
+            int count = Boolean.getBoolean("test.random") ? random : 0;
+            return LongStream.concat(known, new SecureRandom().longs(count, 1, MAX_RANDOM))
                     .distinct();
         });
     }

@@ -1,0 +1,18 @@
+package dev.corrosion.build;
+
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.platform.launcher.LauncherSession;
+import org.junit.platform.launcher.LauncherSessionListener;
+
+/** Sets the defaults of every test JVM. The parent pom adds this class to the tests of each module. */
+public final class TestDefaults implements LauncherSessionListener {
+
+    /** Only a test that fails waits this long, so it can suit the busiest machine. */
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    @Override
+    public void launcherSessionOpened(LauncherSession session) {
+        Awaitility.setDefaultTimeout(PATIENCE);
+    }
+}
