@@ -5,12 +5,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Hash of all events in order, which is the same for two runs of one seed. */
 final class EventLog {
+
+    private static @Nullable Consumer<String> recorder;
 
     private final VirtualTime time;
     private final @Nullable Consumer<String> trace;
@@ -28,11 +31,24 @@ final class EventLog {
         }
     }
 
+    /** Passes on a line for each event of all worlds that the action runs. */
+    static void recording(Consumer<String> lines, Runnable action) {
+        recorder = lines;
+        try {
+            action.run();
+        } finally {
+            recorder = null;
+        }
+    }
+
     void note(String what, byte[] content) {
         events++;
         digest.update(ByteBuffer.allocate(Long.BYTES).putLong(time.now()).array());
         digest.update(what.getBytes(StandardCharsets.UTF_8));
         digest.update(content);
+        if (recorder != null) {
+            recorder.accept(time.now() + " " + what + " " + Arrays.hashCode(content));
+        }
         if (trace != null) {
             String description = content.length == 0 ? "" : Wire.decode(content).toString();
             trace.accept(String.format("%.6f %s %s", time.now() / 1e9, what, description));

@@ -8,6 +8,7 @@ import dev.corrosion.Statement;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -178,14 +179,15 @@ class JoiningTest {
     /** Writes transactions of many rows, so that few versions have many bytes. */
     private void fill() {
         for (int i = 0; i < TRANSACTIONS; i++) {
+            byte[] notes = new byte[100 * ROWS];
+            new Random(i).nextBytes(notes);
             full.process()
                     .node()
                     .write(List.of(Statement.of(
                             "INSERT INTO account (id, owner, note) WITH RECURSIVE n(i) AS"
                                     + " (SELECT ? UNION ALL SELECT i + 1 FROM n WHERE i + 1 < ?)"
-                                    + " SELECT i, 'owner ' || i, randomblob(100) FROM n",
-                            i * ROWS,
-                            (i + 1) * ROWS)));
+                                    + " SELECT i, 'owner ' || i, substr(?, 1 + i % ? * 100, 100) FROM n",
+                            i * ROWS, (i + 1) * ROWS, notes, ROWS)));
         }
         world.run(Duration.ofSeconds(1));
     }

@@ -1,16 +1,9 @@
 package dev.corrosion.simulation;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.corrosion.query.Seeds;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,25 +51,5 @@ class SimulationTest {
 
     private void run(long seed) {
         System.out.println("simulation: " + new Scenario(seed).run(directory, null));
-    }
-
-    @Tag("long")
-    @Test
-    void repeatsHistoryWithSameSeed() throws IOException {
-        long seed = 6;
-        List<String> hashes = LongStream.rangeClosed(1, 2)
-                .mapToObj(run ->
-                        new Scenario(seed).run(subdirectory("run" + run), null).hash())
-                .toList();
-
-        assertThat(hashes.get(1)).isEqualTo(hashes.get(0));
-    }
-
-    private Path subdirectory(String name) {
-        try {
-            return Files.createDirectory(directory.resolve(name));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -51,9 +51,12 @@ final class Storm {
     private final TrafficPeak trafficPeak = new TrafficPeak();
     private final List<Phase> phases = new ArrayList<>();
     private final List<String> progress = new ArrayList<>();
+    private final int divisor;
     private long extra;
 
-    Storm(long seed, Path directory, @Nullable Consumer<String> trace) {
+    /** @param divisor by which the rows and the phases are reduced; the bounds are checked only with 1 */
+    Storm(long seed, int divisor, Path directory, @Nullable Consumer<String> trace) {
+        this.divisor = divisor;
         Settings settings = new Settings(
                 MACHINES,
                 3,
@@ -70,7 +73,7 @@ final class Storm {
         this.world = new World(seed, settings, directory, PlantedBug.NONE, trace);
         this.workload = new Workload(world);
         this.probes = new Probes(world, workload);
-        this.bulk = new LargeTransactionCheck(world, ROWS);
+        this.bulk = new LargeTransactionCheck(world, ROWS / divisor);
     }
 
     /** Runs the script, and returns a report. */
@@ -91,7 +94,9 @@ final class Storm {
             runScript();
             Phase after = phase("after the storm", Duration.ofSeconds(100));
             Duration agreed = agree();
-            validate(calm, after);
+            if (divisor == 1) {
+                validate(calm, after);
+            }
             return report(agreed);
         } finally {
             world.close();
@@ -109,7 +114,7 @@ final class Storm {
     private void runScript() {
         workload.write(world.machines.get(0), bulk.statements());
         cut();
-        phase(ROWS + " rows, and a partition", Duration.ofMinutes(2));
+        phase(ROWS / divisor + " rows, and a partition", Duration.ofMinutes(2));
         noteProgress();
         upgrade(0);
         writeExtra();
@@ -170,7 +175,7 @@ final class Storm {
     private Phase phase(String name, Duration duration) {
         long from = world.time.now();
         trafficPeak.reset();
-        world.run(duration);
+        world.run(duration.dividedBy(divisor));
         Phase phase = new Phase(name, from, world.time.now(), trafficPeak.maxBytesInSecond(), trafficPeak.all());
         phases.add(phase);
         return phase;

@@ -14,6 +14,6 @@ class StormTest {
 
     @Test
     void recoversWithoutLossOrSlowdown(@TempDir(factory = InMemoryDirectory.class) Path directory) {
-        System.out.println("storm: " + new Storm(SEED, directory, null).run().replace("\n", "\nstorm: "));
+        System.out.println("storm: " + new Storm(SEED, 1, directory, null).run().replace("\n", "\nstorm: "));
     }
 }

@@ -41,6 +41,7 @@ class WorkTest {
             0);
 
     private final World world;
+    private int written;
     private final Machine writer;
     private final Machine receiver;
 
@@ -60,7 +61,9 @@ class WorkTest {
     }
 
     private void write() {
-        writer.process().node().write(List.of(Statement.of("INSERT INTO tag (name) VALUES (hex(randomblob(8)))")));
+        writer.process()
+                .node()
+                .write(List.of(Statement.of("INSERT INTO tag (name) VALUES (printf('%016d', ?))", ++written)));
     }
 
     private static double tasks(Machine machine, String thread) {

@@ -1,0 +1,141 @@
+package dev.corrosion.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectIteration;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.engine.DiscoverySelector;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+
+/**
+ * Runs tests of the simulation here and in a second JVM, and compares all events. Two runs in one JVM are not enough:
+ * they share the order of {@code Set.of} and {@code Map.copyOf}, and the hash codes of enums.
+ */
+@Tag("long")
+class SameHistoryTest {
+
+    /** Any test that runs a {@link World} can be added. */
+    private static final List<DiscoverySelector> SCENARIOS = List.of(
+            selectIteration(selectMethod(SimulationTest.class, "convergesDespiteFaults", "long"), 0, 3),
+            selectIteration(selectMethod(FleetTest.class, "keepsItsGuarantees", "long"), 0),
+            selectMethod(SubscriptionOracleTest.class, "matchesRepeatedQueries", Path.class.getName()),
+            selectMethod(SharedWorkTest.class, "rollingRestartRepeatsNothing"),
+            selectMethod(JoiningTest.class, "installsSnapshotAfterRestartOfPeer"),
+            selectClass(ForgottenActorsTest.class),
+            selectClass(ReplacedMachinesTest.class),
+            selectClass(RollingUpdateTest.class),
+            selectMethod(WorkTest.class, "frequentWritesShareTransactionsOfTheReceiver"),
+            selectClass(LoneNodeTest.class),
+            selectClass(LongAbsenceTest.class),
+            selectClass(WholeRowsTest.class),
+            selectClass(ShortStorm.class));
+
+    /** The script of {@link StormTest}, which takes minutes in full. */
+    @ExtendWith(LogsDisabled.class)
+    static class ShortStorm {
+        @Test
+        void runs(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+            new Storm(1, 10, directory, null).run();
+        }
+    }
+
+    @Test
+    void anotherJvmHasTheSameHistories(@TempDir Path here, @TempDir Path there) throws Exception {
+        Path output = there.resolve("output");
+        Process other = new ProcessBuilder(command(there))
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            recordAll(here);
+            assertThat(other.waitFor())
+                    .as("second JVM: %s", Files.readString(output))
+                    .isZero();
+        } finally {
+            other.destroyForcibly().onExit().join();
+        }
+
+        assertThat(SCENARIOS)
+                .allSatisfy(scenario -> assertSameEvents(history(here, scenario), history(there, scenario)));
+    }
+
+    private static List<String> command(Path directory) {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx1g",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                // Another generator of identity hash codes, since the usual one may give two JVMs the same.
+                "-XX:+UnlockExperimentalVMOptions",
+                "-XX:hashCode=0"));
+        System.getProperties().stringPropertyNames().stream()
+                .filter(name -> name.endsWith(".seed") || name.endsWith(".seeds"))
+                .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
+        command.addAll(List.of(
+                "-cp", System.getProperty("java.class.path"), SameHistoryTest.class.getName(), directory.toString()));
+        return command;
+    }
+
+    /** Entry point of the second JVM. */
+    public static void main(String[] arguments) throws IOException {
+        recordAll(Path.of(arguments[0]));
+    }
+
+    private static void recordAll(Path directory) throws IOException {
+        for (DiscoverySelector scenario : SCENARIOS) {
+            SummaryGeneratingListener results = new SummaryGeneratingListener();
+            try (PrintWriter events = new PrintWriter(Files.newBufferedWriter(history(directory, scenario)))) {
+                EventLog.recording(events::println, () -> LauncherFactory.create()
+                        .execute(
+                                LauncherDiscoveryRequestBuilder.request()
+                                        .selectors(scenario)
+                                        .build(),
+                                results));
+            }
+            var summary = results.getSummary();
+            // A scenario that fails is reported by its own test, and must have one history all the same.
+            System.out.printf(
+                    "recorded with %d failures in %d ms: %s%n",
+                    summary.getTotalFailureCount(),
+                    summary.getTimeFinished() - summary.getTimeStarted(),
+                    scenario.toIdentifier().orElseThrow());
+        }
+    }
+
+    private static Path history(Path directory, DiscoverySelector scenario) {
+        return directory.resolve("history" + SCENARIOS.indexOf(scenario));
+    }
+
+    private static void assertSameEvents(Path here, Path there) throws IOException {
+        assertThat(here).isNotEmptyFile();
+        try (BufferedReader ours = Files.newBufferedReader(here);
+                BufferedReader theirs = Files.newBufferedReader(there)) {
+            long number = 0;
+            String our;
+            String their;
+            do {
+                number++;
+                our = ours.readLine();
+                their = theirs.readLine();
+            } while (our != null && Objects.equals(our, their));
+            assertThat(their)
+                    .as("event %d (nanoseconds, event, hash of the content)", number)
+                    .isEqualTo(our);
+        }
+    }
+}
