@@ -11,10 +11,6 @@
   <name>Corrosion DNS</name>
   <description>The services of the cluster by DNS, with the names of Consul</description>
 
-  <properties>
-    <test.has-long>true</test.has-long>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.corrosion</groupId>

@@ -14,7 +14,6 @@ import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,8 +41,6 @@ import org.springframework.core.env.StandardEnvironment;
 
 /** Tests complete applications that import their configuration from real nodes. */
 class ConfigTests {
-
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     private final Path directory;
     private final List<AutoCloseable> open = new ArrayList<>();
@@ -110,10 +107,10 @@ class ConfigTests {
         assertThat(greeting.text()).isEqualTo("hello");
         put(peer, "orders", "", "greeting", "good day");
         put(peer, "orders", "", "settings.limit", "7");
-        await().atMost(SOON).untilAsserted(() -> assertThat(greeting.text()).isEqualTo("good day"));
-        await().atMost(SOON).untilAsserted(() -> assertThat(settings.getLimit()).isEqualTo(7));
+        await().untilAsserted(() -> assertThat(greeting.text()).isEqualTo("good day"));
+        await().untilAsserted(() -> assertThat(settings.getLimit()).isEqualTo(7));
         peer.write(Statement.of("DELETE FROM config WHERE key = 'greeting'"));
-        await().atMost(SOON).untilAsserted(() -> assertThat(greeting.text()).isEqualTo("nothing"));
+        await().untilAsserted(() -> assertThat(greeting.text()).isEqualTo("nothing"));
     }
 
     @Test
@@ -130,8 +127,7 @@ class ConfigTests {
 
         assertThat(app.getEnvironment().getProperty("greeting")).isEqualTo("hello");
         put(node, "orders", "", "greeting", "good day");
-        await().atMost(SOON)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(app.getBean(Greeting.class).text()).isEqualTo("good day"));
         assertThat(directory.resolve("a")).doesNotExist();
     }
@@ -156,8 +152,7 @@ class ConfigTests {
                         "--corrosion.cluster.port=0");
         open.add(app);
         put(app.getBean(Corrosion.class), "orders", "", "greeting", "hello");
-        await().atMost(SOON)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(app.getBean(Greeting.class).text()).isEqualTo("hello"));
     }
 
@@ -170,15 +165,13 @@ class ConfigTests {
         ConfigurableApplicationContext app = run("a", "--spring.profiles.active=prod");
         assertThat(properties(app, "greeting", "settings.limit")).containsExactly("hello", "7");
         peer.write(Statement.of("DELETE FROM config WHERE application = 'orders'"));
-        await().atMost(SOON).untilAsserted(() -> assertThat(properties(app, "greeting", "settings.limit"))
-                .containsExactly("hello to all", "null"));
+        await().untilAsserted(() ->
+                assertThat(properties(app, "greeting", "settings.limit")).containsExactly("hello to all", "null"));
         peer.write(Statement.of("DELETE FROM config"));
-        await().atMost(SOON)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(app.getBean(Greeting.class).text()).isEqualTo("nothing"));
         put(peer, "orders", "", "greeting", "hello again");
-        await().atMost(SOON)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(app.getBean(Greeting.class).text()).isEqualTo("hello again"));
     }
 
@@ -203,8 +196,7 @@ class ConfigTests {
         Corrosion peer = peer();
         ConfigurableApplicationContext app = run("a", "--spring.cloud.refresh.never-refreshable=com.example.Mine");
         put(peer, "orders", "", "greeting", "hello");
-        await().atMost(SOON)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(app.getBean(Greeting.class).text()).isEqualTo("hello"));
         assertThat(output.getAll()).doesNotContain("Cannot create default instance");
         assertThat(app.getEnvironment().getProperty("spring.cloud.refresh.never-refreshable"))
@@ -219,12 +211,11 @@ class ConfigTests {
         put(peer, "orders", "", "greeting", "hello");
         ConfigurableApplicationContext app = run("a");
         document(peer, "bad.yml", "yaml", "a: [unclosed");
-        await().atMost(SOON).until(() -> output.getOut().contains("orders/bad.yml in table config as yaml"));
+        await().until(() -> output.getOut().contains("orders/bad.yml in table config as yaml"));
         put(peer, "orders", "", "greeting", "not yet taken");
         assertThat(app.getBean(Greeting.class).text()).isEqualTo("hello");
         document(peer, "bad.yml", "yaml", "a: closed");
-        await().atMost(SOON)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(app.getBean(Greeting.class).text()).isEqualTo("not yet taken"));
         assertThat(app.getEnvironment().getProperty("a")).isEqualTo("closed");
     }

@@ -8,7 +8,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -23,8 +22,6 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class Chromium implements AutoCloseable {
 
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
-
     private final Process process;
     private final Path profile;
     private final HttpClient http = HttpClient.newHttpClient();
@@ -34,7 +31,7 @@ public final class Chromium implements AutoCloseable {
         this.process = process;
         this.profile = profile;
         Path port = profile.resolve("DevToolsActivePort");
-        Awaitility.await().atMost(START_TIMEOUT).until(() -> lines(port).size() >= 2);
+        Awaitility.await().until(() -> lines(port).size() >= 2);
         this.address = "http://127.0.0.1:" + lines(port).get(0);
     }
 
@@ -86,7 +83,7 @@ public final class Chromium implements AutoCloseable {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
         try {
-            process.waitFor(10, TimeUnit.SECONDS);
+            process.waitFor(2, TimeUnit.MINUTES);
             Awaitility.await().ignoreExceptions().until(this::deleteProfile);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);

@@ -9,7 +9,6 @@ import dev.corrosion.Statement;
 import dev.corrosion.browser.Chromium;
 import dev.corrosion.browser.Tab;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullUnmarked;
@@ -30,7 +29,6 @@ import org.springframework.boot.WebApplicationType;
 @Tag("browser")
 class ConsoleBrowserTests {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Path TARGET = Path.of("target");
     private static final String WRITER = "writer-" + TestApplication.TOKEN;
     private static final String LIMITED = "limited-" + TestApplication.TOKEN;
@@ -91,7 +89,7 @@ class ConsoleBrowserTests {
                 "UPDATE config SET value = 'good evening' WHERE key = 'greeting'",
                 "DELETE FROM orders WHERE id > 240",
                 "INSERT INTO prices VALUES ('it''s late', 'eu', -1, NULL), ('milk', 'eu', -1, NULL)");
-        await().atMost(PATIENCE).until(() -> failures() == 3);
+        await().until(() -> failures() == 3);
     }
 
     @AfterAll
@@ -118,34 +116,32 @@ class ConsoleBrowserTests {
     }
 
     private void logIn(String token) {
-        await().atMost(PATIENCE).until(() -> tab.isTrue("document.querySelector('#login:not([hidden])')"));
+        await().until(() -> tab.isTrue("document.querySelector('#login:not([hidden])')"));
         tab.evaluate("document.querySelector('#token').value = " + Tab.quoted(token));
         tab.click("#login .primary");
-        await().atMost(PATIENCE).until(() -> !tab.text("#verdict").isEmpty());
+        await().until(() -> !tab.text("#verdict").isEmpty());
     }
 
     private void view(String name, String expected) {
         tab.evaluate("location.hash = " + Tab.quoted(name));
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(tab.text("#view")).contains(expected));
+        await().untilAsserted(() -> assertThat(tab.text("#view")).contains(expected));
     }
 
     private void run(String sql, String expected) {
         view("sql", "Ctrl+Enter");
         tab.evaluate("document.querySelector('#query').value = " + Tab.quoted(sql));
         tab.click("#sql .primary");
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(tab.text("#view")).contains(expected));
+        await().untilAsserted(() -> assertThat(tab.text("#view")).contains(expected));
     }
 
     @Test
     void asksAgainIfTokenDoesNotOpenThePage() {
         for (String token : List.of(LIMITED, "unknown-" + LIMITED)) {
-            await().atMost(PATIENCE).until(() -> tab.isTrue("document.querySelector('#login:not([hidden])')"));
+            await().until(() -> tab.isTrue("document.querySelector('#login:not([hidden])')"));
             tab.evaluate("document.querySelector('#token').value = " + Tab.quoted(token));
             tab.click("#login .primary");
             String reason = token.equals(LIMITED) ? "restricted to some tables" : "unknown access token";
-            await().atMost(PATIENCE).until(() -> tab.text("#login-reason").contains(reason));
+            await().until(() -> tab.text("#login-reason").contains(reason));
         }
         tab.ignoreErrors("403 ()");
         logIn(TestApplication.TOKEN);
@@ -161,7 +157,7 @@ class ConsoleBrowserTests {
         assertThat(tab.evaluate("document.title").asString()).isEqualTo("(2) shop-1 · Corrosion");
         tab.screenshot(TARGET.resolve("console-overview.png"));
         tab.click(".attention a");
-        await().atMost(PATIENCE).until(() -> tab.text("#view").contains("It reports DOWN: db: connection refused."));
+        await().until(() -> tab.text("#view").contains("It reports DOWN: db: connection refused."));
     }
 
     @ParameterizedTest
@@ -227,7 +223,7 @@ class ConsoleBrowserTests {
 
         application.write("INSERT INTO orders (id, item) VALUES (1000, 'late')");
 
-        await().atMost(PATIENCE).until(() -> tab.text("#sql-result").contains("241"));
+        await().until(() -> tab.text("#sql-result").contains("241"));
         assertThat(tab.text("#sql-status")).contains("since");
         application.write("DELETE FROM orders WHERE id = 1000");
     }
@@ -242,7 +238,7 @@ class ConsoleBrowserTests {
 
         tab.click("dialog .danger");
 
-        await().atMost(PATIENCE).until(() -> tab.text("#sql-status").equals("Done: 3 rows changed."));
+        await().until(() -> tab.text("#sql-status").equals("Done: 3 rows changed."));
         assertThat(count("sold")).isEqualTo(3);
     }
 
@@ -255,19 +251,19 @@ class ConsoleBrowserTests {
         failAndOpen("rock 'n' roll");
         application.mailer().failing = false;
         tab.click("[aria-label=\"Deliver again: eu, 'rock ''n'' roll'\"]");
-        await().atMost(PATIENCE).until(() -> tab.text("dialog").contains("Deliver 1 change again?"));
+        await().until(() -> tab.text("dialog").contains("Deliver 1 change again?"));
         assertThat(application.mailer().mailed).isEmpty();
         tab.screenshot(TARGET.resolve("console-retry.png"));
         tab.click("dialog .primary");
-        await().atMost(PATIENCE).until(() -> application.mailer().mailed.contains("rock 'n' roll"));
-        await().atMost(PATIENCE).until(() -> !tab.text("#view").contains("rock"));
+        await().until(() -> application.mailer().mailed.contains("rock 'n' roll"));
+        await().until(() -> !tab.text("#view").contains("rock"));
         application.mailer().failing = true;
 
         failAndOpen("spare");
         tab.click("[aria-label=\"Forget: eu, spare\"]");
-        await().atMost(PATIENCE).until(() -> tab.text("dialog").contains("Forget 1 change?"));
+        await().until(() -> tab.text("dialog").contains("Forget 1 change?"));
         tab.click("dialog .danger");
-        await().atMost(PATIENCE).until(() -> tab.text("#view").contains("1 change forgotten."));
+        await().until(() -> tab.text("#view").contains("1 change forgotten."));
         assertThat(failures()).isEqualTo(3);
         assertThat(application.mailer().mailed).hasSize(1);
     }
@@ -302,10 +298,10 @@ class ConsoleBrowserTests {
                 "spring.webflux.base-path=/inner",
                 "corrosion.console.path=/tools/corrosion")) {
             tab.navigate(webFlux.address() + "/inner/tools/corrosion");
-            await().atMost(PATIENCE).until(() -> tab.text("#verdict").equals("All is well"));
+            await().until(() -> tab.text("#verdict").equals("All is well"));
             run("SELECT count(*) AS orders FROM orders", "Live: 1 row");
             webFlux.write("INSERT INTO orders (id) VALUES (1)");
-            await().atMost(PATIENCE).until(() -> tab.text("#sql-result").contains("1"));
+            await().until(() -> tab.text("#sql-result").contains("1"));
             tab.screenshot(TARGET.resolve("console-webflux.png"));
             tab.navigate("about:blank");
         }

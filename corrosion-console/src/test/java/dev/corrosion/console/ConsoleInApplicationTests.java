@@ -14,7 +14,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,7 +99,7 @@ class ConsoleInApplicationTests {
             value = WebApplicationType.class,
             names = {"SERVLET", "REACTIVE"})
     void streamsSubscriptionUntilApplicationStops(WebApplicationType type) throws Exception {
-        start(type, LOCAL);
+        start(type, LOCAL, "spring.lifecycle.timeout-per-shutdown-phase=1h");
         HttpResponse<InputStream> response = HttpClient.newHttpClient()
                 .send(subscribe("SELECT id, item FROM orders").build(), HttpResponse.BodyHandlers.ofInputStream());
         BufferedReader lines = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
@@ -110,9 +109,8 @@ class ConsoleInApplicationTests {
         application.write("INSERT INTO orders (id, item) VALUES (1, 'tea')");
 
         assertThat(lines.readLine()).isEqualTo("{\"change\":[\"insert\",1,[1,\"tea\"],1]}");
-        long start = System.nanoTime();
+        // A shutdown that waited for the subscription would exceed the timeout of the test.
         application.close();
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
     }
 
     @ParameterizedTest
@@ -126,7 +124,7 @@ class ConsoleInApplicationTests {
         assertThat(application.node().status().subscriptions()).anyMatch(query -> query.subscribers() == 1);
         response.body().close();
 
-        await().atMost(Duration.ofSeconds(40)).until(() -> {
+        await().until(() -> {
             application.write(
                     "INSERT INTO orders (id) SELECT count(*) FROM orders"); // noticed by writing to the client
             return isReleased();

@@ -145,7 +145,7 @@ final class TestApplication implements AutoCloseable {
     }
 
     HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create(address() + path)).timeout(Duration.ofSeconds(20));
+        return HttpRequest.newBuilder(URI.create(address() + path)).timeout(Duration.ofMinutes(2));
     }
 
     /** Sends a request on a connection of its own, which does not depend on how the last request ended. */

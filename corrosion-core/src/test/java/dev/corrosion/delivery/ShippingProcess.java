@@ -50,7 +50,7 @@ final class ShippingProcess {
     /** Lets the process hand over its work and exit. */
     void stop() throws IOException, InterruptedException {
         process.getOutputStream().close();
-        if (!process.waitFor(30, TimeUnit.SECONDS)) {
+        if (!process.waitFor(2, TimeUnit.MINUTES)) {
             throw new IllegalStateException("the process does not stop");
         }
     }
@@ -89,7 +89,7 @@ final class ShippingProcess {
             while (System.in.read() >= 0) {
                 // until the test closes the input
             }
-            delivery.stop().toCompletableFuture().get(20, TimeUnit.SECONDS);
+            delivery.stop().toCompletableFuture().get(2, TimeUnit.MINUTES);
         }
         System.exit(0);
     }

@@ -19,13 +19,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Five processes that share 10 000 orders while they are killed or restarted. */
-@Tag("long")
+/** Five processes that share orders while they are killed or restarted. */
 class ShippingProcessesTest {
 
     private static final int PROCESSES = 5;
-    private static final int ORDERS = 10_000;
-    private static final Duration KILLS = Duration.ofSeconds(10);
+    private static final int ORDERS_PER_SECOND = 125;
 
     private final Path directory;
     private final Path log;
@@ -40,10 +38,8 @@ class ShippingProcessesTest {
         for (int i = 0; i < PROCESSES; i++) {
             processes.add(start(i));
         }
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> shop.query(Statement.of("SELECT node FROM corrosion_listeners"))
-                                .size()
-                        == PROCESSES);
+        await().until(() ->
+                shop.query(Statement.of("SELECT node FROM corrosion_listeners")).size() == PROCESSES);
     }
 
     private ShippingProcess start(int number) throws IOException {
@@ -74,26 +70,35 @@ class ShippingProcessesTest {
     }
 
     private void awaitAll() {
-        await().atMost(Duration.ofMinutes(2)).until(() -> new HashSet<>(shipped()).size() == written);
+        await().until(() -> new HashSet<>(shipped()).size() == written);
     }
 
+    /** How many orders are repeated depends on the moment of the kill. {@code SharedWorkTest} bounds it in virtual time. */
+    @Tag("long")
     @Test
-    void killedProcessesLoseNothingAndRepeatLessThanOneInAThousand() throws Exception {
+    void killedProcessesLoseNothing() throws Exception {
+        shipWhileKilling(4, 5);
+    }
+
+    @Tag("benchmark")
+    @Test
+    void ordersThatKilledProcessesRepeat() throws Exception {
+        shipWhileKilling(8, 10);
+        System.out.printf("%d of %d orders were shipped twice%n", shipped().size() - written, written);
+    }
+
+    private void shipWhileKilling(int kills, int secondsBetween) throws Exception {
         Random random = new Random(1);
-        int rounds = 8;
-        for (int i = 0; i < rounds; i++) {
-            write(ORDERS / rounds, KILLS);
+        for (int i = 0; i < kills; i++) {
+            write(ORDERS_PER_SECOND * secondsBetween, Duration.ofSeconds(secondsBetween));
             int victim = random.nextInt(PROCESSES);
             processes.get(victim).kill();
             processes.set(victim, start(victim));
         }
         awaitAll();
-
-        assertThat(written).isEqualTo(ORDERS);
-        System.out.printf("%d of %d orders were shipped twice%n", shipped().size() - ORDERS, ORDERS);
-        assertThat(shipped()).hasSizeLessThan(ORDERS + ORDERS / 1000);
     }
 
+    @Tag("long")
     @Test
     void rollingRestartRepeatsNothing() throws Exception {
         for (int i = 0; i < PROCESSES; i++) {

@@ -11,7 +11,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -100,9 +99,9 @@ class GeneratedKeysTest {
             }
             try (TestNode second = TestNode.withSchema(other, SCHEMA, first.address())) {
                 insertInEveryWay(second); // possibly before it has joined the cluster
-                await().atMost(Duration.ofSeconds(20)).until(() -> count(first) == 12 && count(second) == 12);
+                await().until(() -> count(first) == 12 && count(second) == 12);
                 insertInEveryWay(first);
-                await().atMost(Duration.ofSeconds(20)).until(() -> count(first) == 23 && count(second) == 23);
+                await().until(() -> count(first) == 23 && count(second) == 23);
                 assertThat(first.corrosion.query(Statement.of("SELECT * FROM n ORDER BY id")))
                         .isEqualTo(second.corrosion.query(Statement.of("SELECT * FROM n ORDER BY id")))
                         .allSatisfy(row -> assertThat(row.getLong("id")).isBetween(0L, (1L << 53) - 1));

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +46,7 @@ class AddressTest {
             Corrosion wrong =
                     cluster.start(cluster.options("wrong", TestCluster.SECRET).advertisedHost("127.9.9.9"));
             String advertised = "127.9.9.9:" + wrong.status().address().getPort();
-            await().atMost(Duration.ofSeconds(15)).until(() -> right.status().warnings().stream()
+            await().until(() -> right.status().warnings().stream()
                     .anyMatch(warning -> warning.startsWith("wrong (")
                             && warning.contains(advertised)
                             && warning.contains("corrosion.cluster.advertised-host")));

@@ -34,11 +34,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters with certificates of an authority: admission, write rules by tag, and replacement of certificates. */
-@Timeout(120)
 class CertificatesTest {
 
     private final TestCluster cluster;
@@ -110,7 +108,7 @@ class CertificatesTest {
         pki.authority("two");
         Corrosion a = start("a", Pki.files(pki.issue("one", "a")));
         Corrosion b = start("b", Pki.files(pki.issue("two", "b")));
-        await().atMost(Duration.ofSeconds(15)).until(() -> counter(a, "refused") + counter(b, "refused") >= 2);
+        await().until(() -> counter(a, "refused") + counter(b, "refused") >= 2);
         assertThat(a.status().members()).isEmpty();
         assertThat(b.status().members()).isEmpty();
     }
@@ -133,7 +131,7 @@ class CertificatesTest {
         a.write(Statement.of("INSERT INTO label VALUES ('x', 'y')"));
         // The rule names an actor ID, which this certificate does not prove.
         add(a, "unproved");
-        await().atMost(Duration.ofSeconds(15)).until(() -> labels(b).equals(List.of("y")));
+        await().until(() -> labels(b).equals(List.of("y")));
         assertThat(labels(a)).containsExactly("y");
         assertThatThrownBy(() -> b.write(Statement.of("INSERT INTO label VALUES ('x', 'z')")))
                 .isInstanceOf(CorrosionException.class);
@@ -222,8 +220,7 @@ class CertificatesTest {
             writing.set(false);
             join(writer);
         }
-        nodes.forEach(node ->
-                await().atMost(Duration.ofSeconds(30)).until(() -> todos(node).size() == written.get()));
+        nodes.forEach(node -> await().until(() -> todos(node).size() == written.get()));
         assertThat(written.get()).isGreaterThan(100);
         // No member was suspected, since links were replaced and not lost.
         nodes.forEach(node -> awaitMembers(node, 2));
@@ -244,7 +241,7 @@ class CertificatesTest {
             for (int i = 0; i < nodes.size(); i++) {
                 String wanted = fingerprint(certificates.get(i));
                 Corrosion other = nodes.get(i);
-                await().atMost(Duration.ofSeconds(30)).until(() -> {
+                await().until(() -> {
                     NodeStatus.Certificates seen = node.status().certificates();
                     NodeStatus.Certificate shown =
                             other == node ? seen.own() : seen.peers().get(other.actorId());
@@ -264,7 +261,7 @@ class CertificatesTest {
 
         Path renewed = pki.issue("one", "renewed");
         Files.copy(renewed.resolve("node.crt"), used.resolve("node.crt"), StandardCopyOption.REPLACE_EXISTING);
-        await().atMost(Duration.ofSeconds(30)).until(() -> a.status().warnings().stream()
+        await().until(() -> a.status().warnings().stream()
                 .anyMatch(warning -> warning.contains("the private key does not fit")
                         && warning.contains("the previous one is in use")));
         assertThat(Pki.own(a).fingerprint()).isEqualTo(first);
@@ -274,8 +271,7 @@ class CertificatesTest {
 
         Files.copy(renewed.resolve("node.key"), used.resolve("node.key"), StandardCopyOption.REPLACE_EXISTING);
         String wanted = fingerprint(Pki.read(renewed));
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> Pki.shown(b, a.actorId()).fingerprint().equals(wanted));
+        await().until(() -> Pki.shown(b, a.actorId()).fingerprint().equals(wanted));
         assertThat(a.status().warnings()).isEmpty();
         add(b, "2");
         awaitSame(a, b);

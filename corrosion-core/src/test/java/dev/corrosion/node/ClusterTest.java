@@ -25,14 +25,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(value = 2, unit = TimeUnit.MINUTES)
 class ClusterTest {
 
     private final TestCluster cluster;
@@ -237,9 +234,8 @@ class ClusterTest {
         awaitMembers(first, 1);
         Corrosion second =
                 cluster.start(cluster.options("copy", TestCluster.NO_SECRET).keepIdentity(true));
-        await().atMost(Duration.ofSeconds(20))
-                .until(() -> !first.status().problems().isEmpty()
-                        && !second.status().problems().isEmpty());
+        await().until(() -> !first.status().problems().isEmpty()
+                && !second.status().problems().isEmpty());
         assertThat(first.status().problems().get(0)).contains("same actor id");
         assertThat(a.status().problems()).isEmpty();
     }

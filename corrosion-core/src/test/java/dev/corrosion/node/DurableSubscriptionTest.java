@@ -35,7 +35,7 @@ import reactor.test.StepVerifier;
 /** Durable subscriptions, which can be resumed after a restart of the node. */
 class DurableSubscriptionTest {
 
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration SOON = Duration.ofMinutes(2);
     private static final SubscriptionOptions DURABLE = SubscriptionOptions.DEFAULT.durable();
     private static final Statement TITLES = Statement.of("SELECT id, title FROM todo WHERE done = 0");
 
@@ -111,7 +111,7 @@ class DurableSubscriptionTest {
     }
 
     private static void await(org.awaitility.core.ThrowingRunnable assertion) {
-        Awaitility.await().atMost(SOON).untilAsserted(assertion);
+        Awaitility.await().untilAsserted(assertion);
     }
 
     @ParameterizedTest

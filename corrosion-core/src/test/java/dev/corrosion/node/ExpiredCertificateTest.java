@@ -22,14 +22,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates that expire while they are in use. */
-@Timeout(120)
 class ExpiredCertificateTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final TestCluster cluster;
     private final Pki pki;
@@ -83,17 +79,16 @@ class ExpiredCertificateTest {
         // A new node connects to b and not to a, whose writes it gets through b.
         Corrosion c = start("c", Pki.files(pki.issue("one", "c")), a, b);
         awaitSame(a, c);
-        await().atMost(TIMEOUT).until(() -> refusedLinks(a) + refusedLinks(c) > 0);
+        await().until(() -> refusedLinks(a) + refusedLinks(c) > 0);
         add(a, "by way of b");
         awaitSame(a, c);
         assertThat(b.status().certificates().peers()).containsKey(c.actorId());
         assertThat(c.status().certificates().peers()).doesNotContainKey(a.actorId());
 
         source.set(Pki.read(pki.issue("one", "renewed")));
-        await().atMost(TIMEOUT).until(() -> a.status().problems().isEmpty());
-        await().atMost(TIMEOUT).until(() -> b.status().warnings().isEmpty());
-        await().atMost(TIMEOUT)
-                .untilAsserted(
+        await().until(() -> a.status().problems().isEmpty());
+        await().until(() -> b.status().warnings().isEmpty());
+        await().untilAsserted(
                         () -> assertThat(c.status().certificates().peers()).containsKey(a.actorId()));
         awaitMembers(c, 2);
         add(c, "directly");

@@ -41,16 +41,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Floods by one member: it gets its share, the log stays short, other members are served, and the memory is released.
  */
-@Timeout(90)
 class FloodTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     /** Memory that a node may use in addition afterwards. A flood that is kept would take a multiple of it. */
     private static final long MARGIN_BYTES = 48L << 20;
@@ -128,8 +124,8 @@ class FloodTest {
 
         // A node asks each new member for its list of members.
         forger.sendDatagram(node, gossip(forger, forger.id, 1));
-        await().atMost(TIMEOUT).until(() -> counter(REJECTED) > 0);
-        await().atMost(TIMEOUT).until(() -> log.containing("claims to come from " + invented) > 0);
+        await().until(() -> counter(REJECTED) > 0);
+        await().until(() -> log.containing("claims to come from " + invented) > 0);
 
         assertThat(log.containing("claims to come from")).isLessThanOrEqualTo(RateLimitedLog.MAX_WARNINGS);
         assertThat(node.status().members()).noneMatch(member -> member.id().equals(invented));
@@ -144,7 +140,7 @@ class FloodTest {
         CountDownLatch busy = new CountDownLatch(1);
         host.blockLoop(busy);
         try {
-            await().atMost(TIMEOUT).until(() -> {
+            await().until(() -> {
                 repeat(100, () -> flooder.sendDatagram(node, packet));
                 return counter(TURNED_AWAY) > Membership.MAX_WAITING_RECORDS_OF_A_PEER;
             });
@@ -169,7 +165,7 @@ class FloodTest {
         flooder.ask(node, all, REQUESTS_PER_LINK, false);
 
         int refused = REQUESTS_PER_LINK - SyncServer.MAX_FETCHES_OF_A_PEER;
-        await().atMost(TIMEOUT).until(() -> counter(TURNED_AWAY) >= refused);
+        await().until(() -> counter(TURNED_AWAY) >= refused);
         Corrosion late = cluster.start(cluster.options("late", NO_SECRET), SnapshotPolicy.NEVER, new ProcessHost());
         awaitSame(node, late);
         requirePeerIsReplicated();
@@ -194,7 +190,7 @@ class FloodTest {
             flooder.ask(node, question, REQUESTS_PER_LINK, true);
             requirePeerIsReplicated();
             int asked = i * REQUESTS_PER_LINK;
-            await().atMost(TIMEOUT).until(() -> flooder.ended.get() + flooder.failed.get() >= asked);
+            await().until(() -> flooder.ended.get() + flooder.failed.get() >= asked);
         }
 
         assertThat(flooder.ended.get()).isPositive();
@@ -213,7 +209,7 @@ class FloodTest {
         repeat(links, () -> member(id).ask(node, question, REQUESTS_PER_LINK, true));
 
         int refused = links * REQUESTS_PER_LINK - Acknowledgements.MAX_WAITS_OF_A_PEER;
-        await().atMost(TIMEOUT).until(() -> counter(TURNED_AWAY) == refused);
+        await().until(() -> counter(TURNED_AWAY) == refused);
         requirePeerIsReplicated();
         requireFewLogLines(id);
         requireMemoryIsReleased();
@@ -249,8 +245,8 @@ class FloodTest {
         rows++;
         String id = "peer" + rows;
         add(peer, id);
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> todos(node).stream()
-                .anyMatch(row -> id.equals(row.get("id"))));
+        await().pollInterval(Duration.ofMillis(5))
+                .until(() -> todos(node).stream().anyMatch(row -> id.equals(row.get("id"))));
     }
 
     private void requireFewLogLines(ActorId flooder) {
@@ -260,8 +256,8 @@ class FloodTest {
 
     private void requireMemoryIsReleased() {
         hostile.forEach(HostileMember::close);
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> assertThat(usedBytes())
-                .isLessThan(usedBytesBefore + MARGIN_BYTES));
+        await().pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() -> assertThat(usedBytes()).isLessThan(usedBytesBefore + MARGIN_BYTES));
     }
 
     /** Returns the memory in use: live objects and direct buffers. */

@@ -43,9 +43,7 @@ class FoundRegionTest {
         for (int i = 0; i < NODES; i++) {
             nodes.add(cluster.start("n" + i));
         }
-        await().atMost(Duration.ofMinutes(2))
-                .pollInterval(Duration.ofSeconds(1))
-                .until(this::allKnowAllRegions);
+        await().pollInterval(Duration.ofSeconds(1)).until(this::allKnowAllRegions);
         // This node has a configured region, which does not depend on measured round trips.
         Corrosion far =
                 cluster.start(cluster.options("far", TestCluster.NO_SECRET).region("fra"));

@@ -9,7 +9,6 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeActivity.Part;
 import dev.corrosion.Statement;
-import dev.corrosion.node.runtime.DiskProbe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,9 +43,7 @@ class FullDiskTest {
                         .containsEntry(Part.SYNC, List.of());
 
                 Files.delete(ballast);
-                await().atMost(DiskProbe.INTERVAL.multipliedBy(3))
-                        .untilAsserted(
-                                () -> assertThat(node.status().problems()).isEmpty());
+                await().untilAsserted(() -> assertThat(node.status().problems()).isEmpty());
             }
         } finally {
             assertThat(run("umount", directory.toString())).isTrue();

@@ -32,7 +32,7 @@ import reactor.test.StepVerifier;
 
 class LiveQueryTest {
 
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration SOON = Duration.ofMinutes(2);
 
     private final TestCluster cluster;
     private final Corrosion node;
@@ -159,9 +159,8 @@ class LiveQueryTest {
             (random.nextBoolean() ? node : other).write(randomWrite(random), randomWrite(random));
         }
         Awaitility.await()
-                .atMost(SOON)
                 .until(() -> node.status().versions().equals(other.status().versions()));
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertThat(new ArrayList<>(replica.values()))
+        Awaitility.await().untilAsserted(() -> assertThat(new ArrayList<>(replica.values()))
                 .containsExactlyInAnyOrderElementsOf(node.query(Statement.of(sql))));
         assertThat(errors).isEmpty();
         subscription.dispose();

@@ -24,7 +24,7 @@ import reactor.core.Disposable;
 
 class MembersViewTest {
 
-    private static final Duration SOON = Duration.ofSeconds(15);
+    private static final Duration SOON = Duration.ofMinutes(2);
 
     private static final Statement ALL = Statement.of("SELECT id, name, region, host, port, state, incarnation,"
             + " started_at, since FROM corrosion_members ORDER BY name");
@@ -49,13 +49,11 @@ class MembersViewTest {
                         .collect(Collectors.toMap(
                                 row -> row.getString("name") + " in " + row.getString("region"),
                                 row -> String.valueOf(row.getString("state"))))));
-        await().atMost(SOON).until(() -> Map.of("a in fra", "ALIVE").equals(states.get()));
+        await().until(() -> Map.of("a in fra", "ALIVE").equals(states.get()));
         Corrosion b = start("b", "nrt");
-        await().atMost(SOON)
-                .until(() -> Map.of("a in fra", "ALIVE", "b in nrt", "ALIVE").equals(states.get()));
+        await().until(() -> Map.of("a in fra", "ALIVE", "b in nrt", "ALIVE").equals(states.get()));
         cluster.stop(b);
-        await().atMost(SOON)
-                .until(() -> Map.of("a in fra", "ALIVE", "b in nrt", "LEFT").equals(states.get()));
+        await().until(() -> Map.of("a in fra", "ALIVE", "b in nrt", "LEFT").equals(states.get()));
         subscription.dispose();
     }
 
@@ -64,7 +62,7 @@ class MembersViewTest {
         Corrosion a = start("a", "fra");
         Corrosion b = start("b", "");
         awaitMembers(a, 1);
-        await().atMost(SOON).until(() -> a.query(ALL).size() == 2);
+        await().until(() -> a.query(ALL).size() == 2);
         List<Row> rows = a.query(ALL);
         assertThat(rows.get(0).getString("id")).isEqualTo(a.actorId().toString());
         Member member = a.status().members().get(0);
@@ -75,7 +73,7 @@ class MembersViewTest {
         assertThat(row.getLong("incarnation")).isEqualTo(member.incarnation());
         assertThat(row.getLong("started_at")).isEqualTo(member.startedAt().toEpochMilli());
         assertThat(row.getLong("since")).isGreaterThanOrEqualTo(row.getLong("started_at"));
-        await().atMost(SOON).until(() -> b.query(ALL).size() == 2);
+        await().until(() -> b.query(ALL).size() == 2);
         assertThat(b.query(Statement.of("SELECT region FROM corrosion_members WHERE name = 'a'"))
                         .get(0)
                         .getString("region"))

@@ -26,7 +26,6 @@ import dev.corrosion.transport.quic.QuicTransport;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes that announce different software versions over real transports. */
 class MixedVersionsTest {
 
-    private static final Duration SOON = Duration.ofSeconds(15);
     private static final Software NEWER = new Software("9.0.0", Feature.SUPPORTED);
     private static final String CURRENT =
             Objects.requireNonNull(Software.current().version());
@@ -98,9 +96,9 @@ class MixedVersionsTest {
         awaitSame(a, b);
         awaitSame(b, c);
 
-        await().atMost(SOON).until(() -> "9.0.0".equals(software(a, c)) && CURRENT.equals(software(c, a)));
+        await().until(() -> "9.0.0".equals(software(a, c)) && CURRENT.equals(software(c, a)));
         assertThat(software(a, b)).isNull();
-        await().atMost(SOON).untilAsserted(() -> assertThat(view(a)).containsExactly(CURRENT, null, "9.0.0"));
+        await().untilAsserted(() -> assertThat(view(a)).containsExactly(CURRENT, null, "9.0.0"));
         assertThat(a.status().software()).isEqualTo(CURRENT);
         assertThat(a.status().membersBySoftware())
                 .containsEntry("9.0.0", 1L)
@@ -116,14 +114,14 @@ class MixedVersionsTest {
         cluster.stop(b);
 
         Corrosion updated = start("b", NEWER);
-        await().atMost(SOON).until(() -> "9.0.0".equals(software(a, updated)));
-        await().atMost(SOON).untilAsserted(() -> assertThat(view(a)).containsExactly(CURRENT, "9.0.0"));
+        await().until(() -> "9.0.0".equals(software(a, updated)));
+        await().untilAsserted(() -> assertThat(view(a)).containsExactly(CURRENT, "9.0.0"));
         cluster.stop(updated);
 
         Corrosion back = start("b", Software.UNANNOUNCED);
         awaitMembers(a, 1);
         awaitMembers(back, 1);
-        await().atMost(SOON).untilAsserted(() -> assertThat(view(a)).containsExactly(CURRENT, null));
+        await().untilAsserted(() -> assertThat(view(a)).containsExactly(CURRENT, null));
         add(back, "still one cluster");
         awaitSame(a, back);
     }
@@ -138,15 +136,15 @@ class MixedVersionsTest {
             newer.sendFrame(
                     node,
                     NewerMessages.withField(new VersionHead(id, 1), "news").complete());
-            await().atMost(SOON).until(() -> counter(node, "field") == 1);
+            await().until(() -> counter(node, "field") == 1);
             assertThat(counter(node, "message")).isEqualTo(1);
 
             newer.ask(node, NewerMessages.message("news").complete());
-            await().atMost(SOON).until(() -> newer.failed.get() == 1);
+            await().until(() -> newer.failed.get() == 1);
             assertThat(counter(node, "message")).isEqualTo(2);
             PushPull view = new PushPull(newer.self(), 0, List.of());
             newer.ask(node, NewerMessages.withField(view, "news").complete());
-            await().atMost(SOON).until(() -> newer.answers.get() == 1);
+            await().until(() -> newer.answers.get() == 1);
             assertThat(counter(node, "field")).isEqualTo(2);
 
             assertThat(node.status().counters()).containsEntry("corrosion.messages.rejected", 0L);
@@ -171,9 +169,8 @@ class MixedVersionsTest {
                 .subscribe(results::add);
         try {
             start("c", NEWER);
-            await().atMost(SOON)
-                    .until(() -> results.stream().flatMap(List::stream).anyMatch(row -> "9.0.0"
-                            .equals(row.getString("software"))));
+            await().until(() ->
+                    results.stream().flatMap(List::stream).anyMatch(row -> "9.0.0".equals(row.getString("software"))));
         } finally {
             subscription.dispose();
         }

@@ -8,7 +8,6 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.sql.SqlNames;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +30,6 @@ import reactor.core.Disposables;
  * a key column and of another column.
  */
 class NamesTest {
-
-    private static final Duration SOON = Duration.ofSeconds(30);
 
     private static final List<String> NAMES = Stream.concat(
                     Stream.of(
@@ -157,9 +154,9 @@ class NamesTest {
 
         List<List<Object>> expected = List.of(List.of("1", "changed"), List.of("4", "four"));
         assertRows(a, ALL, ROWS, expected);
-        await().atMost(SOON).untilAsserted(() -> assertRows(b, ALL, ROWS, expected));
-        await().atMost(SOON).untilAsserted(() -> assertAll(live, QUERIES));
-        await().atMost(SOON).untilAsserted(() -> assertThat(updated).containsExactlyInAnyOrderElementsOf(NAMES));
+        await().untilAsserted(() -> assertRows(b, ALL, ROWS, expected));
+        await().untilAsserted(() -> assertAll(live, QUERIES));
+        await().untilAsserted(() -> assertThat(updated).containsExactlyInAnyOrderElementsOf(NAMES));
         subscriptions.dispose();
         assertThat(((CorrosionNode) b)
                         .verifier()

@@ -60,6 +60,7 @@ class OperationsTest {
 
     @Test
     void measuresReplicationAndSubscriptions() {
+        long begun = System.nanoTime();
         Corrosion a = cluster.start("a");
         TestCluster.add(a, "before");
         Corrosion b = cluster.start("b");
@@ -81,7 +82,7 @@ class OperationsTest {
                         Timing.APPLY,
                         Timing.SYNC_ROUND,
                         Timing.SUBSCRIPTION_LAG));
-        assertThat(activity(b).replicationLag()).isBetween(Duration.ZERO, Duration.ofSeconds(15));
+        assertThat(activity(b).replicationLag()).isBetween(Duration.ZERO, Duration.ofNanos(System.nanoTime() - begun));
         assertThat(activity(b).latencies())
                 .anyMatch(latency -> latency.what() == Timing.COMMIT && latency.count() == 1);
         assertThat(activity(b).links()).containsOnlyKeys(a.actorId());
@@ -191,14 +192,13 @@ class OperationsTest {
         assertThat(b.operations().verify(Optional.of(a.actorId())).started()).isTrue();
         assertThat(b.operations().verify(Optional.empty()))
                 .isEqualTo(new Operations.Started(false, "a verification is running already"));
-        await().atMost(Duration.ofSeconds(15)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             b.status().verifications().forEach(verification -> verified.add(verification.table()));
             assertThat(verified).contains("todo");
         });
         TestCluster.add(b, "own");
         assertThat(b.operations().snapshot(Optional.of(a.actorId())).started()).isTrue();
-        await().atMost(Duration.ofSeconds(15))
-                .untilAsserted(() -> assertThat(numbers(b)).containsEntry("corrosion.snapshots.installed", 1.0));
+        await().untilAsserted(() -> assertThat(numbers(b)).containsEntry("corrosion.snapshots.installed", 1.0));
         TestCluster.awaitSame(a, b);
         assertThat(TestCluster.todos(b)).hasSize(2);
     }

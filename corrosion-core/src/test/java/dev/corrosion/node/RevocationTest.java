@@ -20,11 +20,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Revocation of nodes and certificates. */
-@Timeout(120)
 class RevocationTest {
 
     private final TestCluster cluster;
@@ -43,8 +41,8 @@ class RevocationTest {
     }
 
     private static void awaitGone(Corrosion node, ActorId actor) {
-        await().atMost(Duration.ofSeconds(2)).until(() -> node.status().members().stream()
-                .noneMatch(member -> member.id().equals(actor)));
+        await().until(() ->
+                node.status().members().stream().noneMatch(member -> member.id().equals(actor)));
     }
 
     @Test
@@ -66,7 +64,6 @@ class RevocationTest {
         cluster.stop(c);
         Corrosion again = cluster.start("c");
         await().during(Duration.ofSeconds(2))
-                .atMost(Duration.ofSeconds(4))
                 .until(() -> a.status().members().size() == 1
                         && b.status().members().size() == 1
                         && again.status().missingVersions() == 0);
@@ -90,7 +87,7 @@ class RevocationTest {
         awaitMembers(a, 1);
         String fingerprint = Pki.shown(a, b.actorId()).fingerprint();
         Files.writeString(revoked, fingerprint + " # lost on the train\n");
-        await().atMost(Duration.ofSeconds(10)).until(() -> a.status().members().isEmpty());
+        await().until(() -> a.status().members().isEmpty());
         add(b, "unheard");
         await().during(Duration.ofSeconds(1)).until(() -> todos(a).isEmpty());
 
@@ -98,7 +95,7 @@ class RevocationTest {
         Corrosion renewed =
                 cluster.start(cluster.options("b", null).certificates(Pki.files(pki.issue("one", "renewed"))));
         awaitMembers(renewed, 1);
-        await().atMost(Duration.ofSeconds(30)).until(() -> todos(a).size() == 1);
+        await().until(() -> todos(a).size() == 1);
     }
 
     @Tag("long")
@@ -111,7 +108,6 @@ class RevocationTest {
         Corrosion again = cluster.start(cluster.options("a", TestCluster.NO_SECRET)
                 .revoked(List.of(b.actorId().toString())));
         await().during(Duration.ofSeconds(2))
-                .atMost(Duration.ofSeconds(4))
                 .until(() -> again.status().members().isEmpty());
     }
 
@@ -125,7 +121,7 @@ class RevocationTest {
         Path file = Files.writeString(directory.resolve("revoked"), "ab:cd\n");
         Corrosion a = cluster.start(cluster.options("a", TestCluster.NO_SECRET).revokedFile(file));
         Files.writeString(file, "somebody\n");
-        await().atMost(Duration.ofSeconds(10)).until(() -> a.status().warnings().stream()
+        await().until(() -> a.status().warnings().stream()
                 .anyMatch(warning -> warning.contains("the revocation list is outdated")));
     }
 }

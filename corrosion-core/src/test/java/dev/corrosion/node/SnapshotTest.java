@@ -19,17 +19,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 
 /** Snapshots of a peer's database, which nodes install here after a few missing versions. */
-@Timeout(value = 2, unit = TimeUnit.MINUTES)
 class SnapshotTest {
 
     private static final SnapshotPolicy AFTER_FEW_VERSIONS = new SnapshotPolicy(20, Long.MAX_VALUE, 20, 0);

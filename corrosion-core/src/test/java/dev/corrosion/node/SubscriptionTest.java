@@ -41,7 +41,7 @@ import reactor.test.StepVerifier;
 /** Events for subscribers of a node, also for slow ones and those that resume. */
 class SubscriptionTest {
 
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration SOON = Duration.ofMinutes(2);
     private static final Statement TITLES = Statement.of("SELECT id, title FROM todo WHERE done = 0");
 
     private final TestCluster cluster;
@@ -74,7 +74,7 @@ class SubscriptionTest {
     }
 
     private static void await(org.awaitility.core.ThrowingRunnable assertion) {
-        Awaitility.await().atMost(SOON).untilAsserted(assertion);
+        Awaitility.await().untilAsserted(assertion);
     }
 
     @Test
@@ -166,7 +166,7 @@ class SubscriptionTest {
                 .thenRequest(Long.MAX_VALUE)
                 .thenConsumeWhile(event -> event instanceof RowChange)
                 .expectError(SubscriptionLagException.class)
-                .verify(Duration.ofSeconds(60));
+                .verify(Duration.ofMinutes(2));
         disposables.forEach(Disposable::dispose);
     }
 
@@ -191,7 +191,7 @@ class SubscriptionTest {
                 .thenConsumeWhile(event -> ((RowChange) event).changeId() < 24_000, event -> apply(received, event))
                 .assertNext(event -> apply(received, event))
                 .thenCancel()
-                .verify(Duration.ofSeconds(60));
+                .verify(Duration.ofMinutes(2));
         assertThat(received.values()).containsExactlyInAnyOrderElementsOf(node.query(TITLES));
         disposables.forEach(Disposable::dispose);
     }

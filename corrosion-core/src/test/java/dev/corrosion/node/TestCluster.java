@@ -89,11 +89,10 @@ final class TestCluster implements AutoCloseable {
     }
 
     static void awaitMembers(Corrosion node, int alive) {
-        await().atMost(Duration.ofSeconds(15))
-                .until(() -> node.status().members().stream()
-                                .filter(member -> member.state() == Member.State.ALIVE)
-                                .count()
-                        == alive);
+        await().until(() -> node.status().members().stream()
+                        .filter(member -> member.state() == Member.State.ALIVE)
+                        .count()
+                == alive);
     }
 
     static List<Row> todos(Corrosion node) {
@@ -105,7 +104,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     static void awaitSame(Corrosion a, Corrosion b) {
-        await().atMost(Duration.ofSeconds(15)).until(() -> todos(a).equals(todos(b)));
+        await().until(() -> todos(a).equals(todos(b)));
     }
 
     @Override

@@ -16,14 +16,11 @@ import dev.corrosion.node.snapshot.SnapshotPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(value = 2, unit = TimeUnit.MINUTES)
 class TombstoneCollectionTest {
 
     private final TestCluster cluster;
@@ -63,7 +60,7 @@ class TombstoneCollectionTest {
 
         b.write(Statement.of("DELETE FROM todo WHERE id = 'gone'"));
         awaitSame(a, b);
-        await().atMost(Duration.ofSeconds(40)).until(() -> collected(a) > 0 && collected(b) > 0);
+        await().until(() -> collected(a) > 0 && collected(b) > 0);
 
         Corrosion fresh = start("fresh");
         awaitSame(a, fresh);
@@ -71,8 +68,7 @@ class TombstoneCollectionTest {
         await().until(() -> todos(a).size() == 2 && todos(a).equals(todos(b)));
 
         Corrosion stale = cluster.start(options("c"), SnapshotPolicy.NEVER);
-        await().atMost(Duration.ofSeconds(40))
-                .until(() -> !stale.status().problems().isEmpty());
+        await().until(() -> !stale.status().problems().isEmpty());
         assertThat(stale.status().problems().get(0)).contains("empty data directory");
         assertThatThrownBy(() -> add(stale, "lost")).hasMessageContaining("empty data directory");
         assertThat(a.status().problems()).isEmpty();
@@ -93,7 +89,7 @@ class TombstoneCollectionTest {
         cluster.stop(c);
         b.write(Statement.of("DELETE FROM todo WHERE id = 'gone'"));
         awaitSame(a, b);
-        await().atMost(Duration.ofSeconds(40)).until(() -> collected(a) > 0 && collected(b) > 0);
+        await().until(() -> collected(a) > 0 && collected(b) > 0);
         add(b, "new");
 
         ActorId identity;
@@ -105,8 +101,7 @@ class TombstoneCollectionTest {
             alone.write(Statement.of("UPDATE todo SET title = 'by c' WHERE id = 'changed'"));
         }
         Corrosion stale = start("c");
-        await().atMost(Duration.ofSeconds(40))
-                .until(() -> stale.status().counters().getOrDefault("corrosion.snapshots.installed", 0L) > 0);
+        await().until(() -> stale.status().counters().getOrDefault("corrosion.snapshots.installed", 0L) > 0);
         awaitSame(a, stale);
         awaitSame(a, b);
         assertThat(stale.actorId()).isEqualTo(identity);

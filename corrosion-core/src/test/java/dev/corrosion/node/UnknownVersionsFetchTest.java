@@ -27,14 +27,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fetches of versions that this node does not hold, since another node had its address before. */
-@Timeout(value = 1, unit = TimeUnit.MINUTES)
 class UnknownVersionsFetchTest {
 
     private final TestCluster cluster;

@@ -29,13 +29,11 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows that differ although both nodes hold the same versions are found, repaired and reported. */
-@Timeout(value = 2, unit = TimeUnit.MINUTES)
 @NullUnmarked // the nodes are started by each test
 class VerifyTest {
 
@@ -67,8 +65,7 @@ class VerifyTest {
     }
 
     private void awaitEqualLedgers() {
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> a.status().versions().equals(b.status().versions()));
+        await().until(() -> a.status().versions().equals(b.status().versions()));
     }
 
     private static List<NodeStatus.Verification> verify(Corrosion asker, Corrosion other) {
@@ -452,10 +449,9 @@ class VerifyTest {
         }
         awaitEqualLedgers();
         b.write(Statement.of("DELETE FROM todo WHERE id < 'x5'"));
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> a.status().counters().getOrDefault("corrosion.tombstones.collected", 0L)
-                                + b.status().counters().getOrDefault("corrosion.tombstones.collected", 0L)
-                        > 0);
+        await().until(() -> a.status().counters().getOrDefault("corrosion.tombstones.collected", 0L)
+                        + b.status().counters().getOrDefault("corrosion.tombstones.collected", 0L)
+                > 0);
         await().ignoreExceptions().untilAsserted(() -> {
             assertThat(verify(a, b, "todo").note()).isEmpty();
             assertThat(verify(b, a, "todo").note()).isEmpty();

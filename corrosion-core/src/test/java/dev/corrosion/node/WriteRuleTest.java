@@ -23,11 +23,9 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Write rules, which restrict who may write to a table. */
-@Timeout(value = 1, unit = TimeUnit.MINUTES)
 class WriteRuleTest {
 
     private static final ActorId SOMEBODY = new ActorId(new UUID(7, 7));

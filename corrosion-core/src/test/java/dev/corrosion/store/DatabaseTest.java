@@ -79,7 +79,7 @@ class DatabaseTest {
             for (int i = 0; i < 2; i++) {
                 CompletableFuture<Boolean> durable = new CompletableFuture<>();
                 database.whenDurable(() -> durable.complete(true));
-                assertThat(durable).succeedsWithin(Duration.ofSeconds(10));
+                assertThat(durable).succeedsWithin(Duration.ofMinutes(2));
             }
 
             for (Path other : List.of(real, linkedDirectory.resolve("real.db"), linkedDirectory.resolve("data.db"))) {

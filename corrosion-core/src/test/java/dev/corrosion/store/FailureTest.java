@@ -203,7 +203,7 @@ class FailureTest {
                 throw new OutOfMemoryError("simulated");
             });
             await().until(() -> test.database.writerFailure().isPresent());
-            assertTimeoutPreemptively(Duration.ofSeconds(10), () -> {
+            assertTimeoutPreemptively(Duration.ofMinutes(2), () -> {
                 for (int i = 0; i < 10_000; i++) { // more than the limit of waiting tasks
                     test.database.whenDurable(() -> {});
                 }

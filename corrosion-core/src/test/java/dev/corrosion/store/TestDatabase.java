@@ -108,7 +108,7 @@ final class TestDatabase implements AutoCloseable, ConnectionSetup {
 
     static void await(CountDownLatch latch) {
         try {
-            if (!latch.await(20, TimeUnit.SECONDS)) {
+            if (!latch.await(2, TimeUnit.MINUTES)) {
                 throw new IllegalStateException("timed out after 20 s");
             }
         } catch (InterruptedException e) {

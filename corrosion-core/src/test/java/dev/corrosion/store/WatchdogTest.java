@@ -63,7 +63,7 @@ class WatchdogTest {
         Task late = new Task(0);
         watchdog.watch(late);
 
-        assertThat(late.checked.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(late.checked.await(2, TimeUnit.MINUTES)).isTrue();
         assertThat(checks).hasValue(1);
     }
 
@@ -74,7 +74,7 @@ class WatchdogTest {
         watchdog.watch(later);
         watchdog.watch(earlier);
 
-        assertThat(earlier.checked.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(earlier.checked.await(2, TimeUnit.MINUTES)).isTrue();
         assertThat(later.checked.getCount()).isEqualTo(1);
     }
 }

@@ -16,7 +16,7 @@ import org.springframework.cloud.client.ServiceInstance;
 /** Discovery during network partitions, with real nodes connected by an in-memory network. */
 class PartitionTests {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static TestCluster startClusterWithOrdersOnEachNode(int nodes) {
         TestCluster cluster =
@@ -45,12 +45,12 @@ class PartitionTests {
                         .contains("node-1", "node-2");
                 cluster.awaitMembers(restarted, 1, TIMEOUT);
 
-                await().atMost(TIMEOUT).untilAsserted(() -> assertThat(discovery.instances("orders"))
+                await().untilAsserted(() -> assertThat(discovery.instances("orders"))
                         .extracting(i -> ((CorrosionServiceInstance) i).getStanding())
                         .containsExactly(Standing.KEPT, Standing.KEPT));
 
                 cluster.heal();
-                await().atMost(TIMEOUT).untilAsserted(() -> assertThat(discovery.instances("orders"))
+                await().untilAsserted(() -> assertThat(discovery.instances("orders"))
                         .extracting(i -> ((CorrosionServiceInstance) i).getStanding())
                         .containsExactly(Standing.UP, Standing.UP));
             }
@@ -62,12 +62,12 @@ class PartitionTests {
         try (TestCluster cluster = startClusterWithOrdersOnEachNode(3);
                 CorrosionDiscovery minority = discovery(cluster.node(0));
                 CorrosionDiscovery majority = discovery(cluster.node(1))) {
-            await().atMost(TIMEOUT).until(() -> minority.instances("orders").size() == 3);
+            await().until(() -> minority.instances("orders").size() == 3);
             cluster.partition(Set.of(cluster.node(0)), Set.of(cluster.node(1), cluster.node(2)));
             cluster.awaitMembers(cluster.node(0), 1, TIMEOUT);
             cluster.awaitMembers(cluster.node(1), 2, TIMEOUT);
 
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(majority.instances("orders"))
+            await().untilAsserted(() -> assertThat(majority.instances("orders"))
                     .extracting(ServiceInstance::getInstanceId)
                     .containsExactly("node-1", "node-2"));
             assertThat(minority.instances("orders"))
@@ -87,16 +87,16 @@ class PartitionTests {
             InstanceQuery orders = InstanceQuery.where("service = 'orders'");
             List<List<CorrosionServiceInstance>> watched = new CopyOnWriteArrayList<>(List.of(List.of()));
             discovery.watch(orders).subscribe(watched::add);
-            await().atMost(TIMEOUT).until(() -> watched.get(watched.size() - 1).size() == 3);
+            await().until(() -> watched.get(watched.size() - 1).size() == 3);
             cluster.node(1).write("UPDATE services SET status = 'DOWN' WHERE instance_id = 'node-1'");
             cluster.node(2)
                     .write("INSERT INTO checks (instance_id, check_id, status) VALUES ('node-2', 'disk', 'CRITICAL')");
 
-            await().atMost(TIMEOUT).until(() -> discovery.instances("orders").size() == 1);
+            await().until(() -> discovery.instances("orders").size() == 1);
             assertThat(discovery.instances(orders)).isEqualTo(discovery.instances("orders"));
-            await().atMost(TIMEOUT).until(() -> watched.get(watched.size() - 1).equals(discovery.instances("orders")));
+            await().until(() -> watched.get(watched.size() - 1).equals(discovery.instances("orders")));
             cluster.node(2).write("UPDATE checks SET status = 'PASSING'");
-            await().atMost(TIMEOUT).until(() -> discovery.instances("orders").size() == 2);
+            await().until(() -> discovery.instances("orders").size() == 2);
         }
     }
 }

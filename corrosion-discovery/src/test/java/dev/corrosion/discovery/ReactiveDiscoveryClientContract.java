@@ -14,7 +14,7 @@ import reactor.test.StepVerifier;
 @NullUnmarked
 abstract class ReactiveDiscoveryClientContract {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     abstract ReactiveDiscoveryClient client();
 

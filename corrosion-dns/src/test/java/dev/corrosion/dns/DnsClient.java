@@ -33,7 +33,7 @@ import java.util.Locale;
 /** Client with the codec of Netty, which knows nothing of the product's. */
 public final class DnsClient {
 
-    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 120_000;
     private static final int ID = 4711;
 
     private final int port;

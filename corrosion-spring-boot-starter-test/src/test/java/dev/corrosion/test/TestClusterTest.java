@@ -22,7 +22,7 @@ class TestClusterTest {
 
     private static final String SCHEMA =
             "CREATE TABLE todo (id INTEGER NOT NULL PRIMARY KEY, title TEXT, done INTEGER)";
-    private static final Duration SOON = Duration.ofSeconds(15);
+    private static final Duration SOON = Duration.ofMinutes(2);
 
     @RegisterExtension
     static final TestClusterExtension cluster = TestCluster.of(3).schema(SCHEMA).extension();
@@ -71,8 +71,7 @@ class TestClusterTest {
         insert(two, 101);
         three.write("UPDATE todo SET done = 1 WHERE id = 100");
 
-        await().atMost(SOON)
-                .until(() -> one.query("SELECT 1 FROM todo WHERE id = 101").size() == 1);
+        await().until(() -> one.query("SELECT 1 FROM todo WHERE id = 101").size() == 1);
         cluster.awaitMembers(one, 2, SOON);
         cluster.awaitMembers(three, 1, SOON);
         assertThat(three.query("SELECT 1 FROM todo WHERE id = 101")).isEmpty();
@@ -149,10 +148,10 @@ class TestClusterTest {
     @Test
     void stoppedNodeLeavesTheCluster(TestCluster cluster) {
         cluster.stop(cluster.node(2));
-        await().atMost(SOON).untilAsserted(() -> assertThat(
-                        cluster.node(0).corrosion().status().members())
-                .extracting(Member::state)
-                .contains(Member.State.LEFT));
+        await().untilAsserted(
+                        () -> assertThat(cluster.node(0).corrosion().status().members())
+                                .extracting(Member::state)
+                                .contains(Member.State.LEFT));
         insert(cluster.node(0), 400);
         cluster.start(cluster.node(2));
         cluster.awaitConverged(SOON);
@@ -164,11 +163,8 @@ class TestClusterTest {
         cluster.delay(Duration.ofMillis(400));
         long began = System.nanoTime();
         insert(cluster.node(0), 500);
-        await().atMost(SOON)
-                .until(() -> cluster.node(1)
-                                .query("SELECT 1 FROM todo WHERE id = 500")
-                                .size()
-                        == 1);
+        await().until(() ->
+                cluster.node(1).query("SELECT 1 FROM todo WHERE id = 500").size() == 1);
         assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Duration.ofMillis(400));
     }
 
@@ -190,7 +186,7 @@ class TestClusterTest {
             two.awaitConverged(SOON);
             two.cut(two.node(0), two.node(1));
             insert(two.node(1), 2);
-            await().atMost(SOON).until(() -> rows(two.node(0)) == 2);
+            await().until(() -> rows(two.node(0)) == 2);
             insert(two.node(0), 3);
             assertThatExceptionOfType(AssertionError.class)
                     .isThrownBy(() -> two.awaitConverged(Duration.ofMillis(500)))

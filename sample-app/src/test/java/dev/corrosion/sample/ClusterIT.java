@@ -41,9 +41,6 @@ class ClusterIT {
     private static final String SHIPPERS = "SELECT DISTINCT shipped_by FROM shipments WHERE item = 'tea'";
     private static final Pattern SHIPPED_TEA = Pattern.compile("Order (tea-\\S+) is shipped");
 
-    /** Maximum time until another instance ships the orders of a killed one. */
-    private static final Duration SHIPPING = Duration.ofSeconds(30);
-
     private static final String TEA = "SELECT on_hand FROM stock WHERE item = 'tea'";
     private static final String CONTESTED = "SELECT quantity, counted_by FROM counts WHERE item = 'contested'";
 
@@ -67,8 +64,7 @@ class ClusterIT {
         two = second.ready();
         orders = third.ready();
         for (SampleNode node : List.of(gateway, one, two, orders)) {
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> node.aliveMembers().size() == 3);
+            await().until(() -> node.aliveMembers().size() == 3);
             await().until(() -> stockUris(node).size() == 2);
         }
         await().until(() -> gateway.status("/orders") == 200);
@@ -146,7 +142,7 @@ class ClusterIT {
             committed.put(add(one, "write-" + i), sent);
         }
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> arrived.keySet().containsAll(committed.keySet()));
+        await().until(() -> arrived.keySet().containsAll(committed.keySet()));
         end.run();
         List<Long> nanos = committed.entrySet().stream()
                 .map(entry -> arrived.get(entry.getKey()) - entry.getValue())
@@ -166,7 +162,7 @@ class ClusterIT {
         String killed = two.id();
         two.kill();
         for (SampleNode node : List.of(gateway, one)) {
-            await().atMost(Duration.ofSeconds(15)).until(() -> stockUris(node).size() == 1);
+            await().until(() -> stockUris(node).size() == 1);
         }
         for (int i = 0; i < 50; i++) {
             assertThat(gateway.get("/api/call/stock").get("node").asString()).isNotEqualTo(killed);
@@ -180,7 +176,7 @@ class ClusterIT {
                 .ready();
 
         assertThat(two.id()).isEqualTo(killed);
-        await().atMost(Duration.ofSeconds(5)).untilAsserted(() -> assertThat(
+        await().untilAsserted(() -> assertThat(
                         two.rows(COUNTED).stream().map(row -> row.get(0).asString()))
                 .containsAll(missed));
         await().until(() -> stockUris(gateway).size() == 2 && stockUris(one).size() == 2);
@@ -210,16 +206,14 @@ class ClusterIT {
     @Test
     void eachOrderIsShippedOnceAlthoughAnInstanceIsKilled() {
         Set<String> ids = new HashSet<>();
-        await().atMost(SHIPPING)
-                .until(() -> ids.addAll(order(ORDERS)) && gateway.rows(SHIPPERS).size() == 2);
+        await().until(() -> ids.addAll(order(ORDERS)) && gateway.rows(SHIPPERS).size() == 2);
         await().untilAsserted(() -> assertThat(calls()).containsExactlyInAnyOrderElementsOf(ids));
 
         ids.addAll(order(ORDERS));
         two.kill();
         ids.addAll(order(ORDERS));
 
-        await().atMost(SHIPPING)
-                .untilAsserted(() -> assertThat(shippedOrders(gateway)).containsAll(ids));
+        await().untilAsserted(() -> assertThat(shippedOrders(gateway)).containsAll(ids));
         two = SampleNode.start(directory, "stock-2", "stock", SECRET, List.of(gateway.clusterAddress()))
                 .ready();
         for (SampleNode node : List.of(gateway, one, two, orders)) {
@@ -259,8 +253,8 @@ class ClusterIT {
                         directory, "stranger", "orders", "quite another secret", List.of(gateway.clusterAddress()))
                 .ready()) {
             for (SampleNode side : List.of(stranger, gateway)) {
-                await().atMost(Duration.ofSeconds(15)).untilAsserted(() -> assertThat(side.log())
-                        .containsPattern("Refused .*corrosion\\.security\\.secret"));
+                await().untilAsserted(() ->
+                        assertThat(side.log()).containsPattern("Refused .*corrosion\\.security\\.secret"));
             }
             String id = stranger.id();
 

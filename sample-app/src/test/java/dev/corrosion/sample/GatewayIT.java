@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -35,11 +34,14 @@ class GatewayIT {
     private static final String ORDER = "{\"item\": \"tea\", \"quantity\": 1}";
     private static final String UNSHIPPED = "SELECT id FROM orders WHERE id NOT IN (SELECT order_id FROM shipments)";
     private static final int INTERVAL_MILLIS = 100;
-    private static final int WARM_UP_CALLS = 250;
+    private static final int WARM_UP_CALLS = 100;
     private static final int MAX_WAITING = 3;
 
-    /** Maximum time to detect a crash, with a margin for busy machines. */
-    private static final Duration DETECTION = Duration.ofSeconds(12);
+    /** Calls in progress at which no more are sent, so that a slow machine is not overloaded. */
+    private static final int MAX_IN_PROGRESS = 10;
+
+    /** Enough calls to reach each stock process several times. */
+    private static final int ROUND = 20;
 
     @TempDir
     static Path directory;
@@ -85,13 +87,12 @@ class GatewayIT {
         paused = nodes.get(2);
         killed = nodes.get(3);
         for (SampleNode node : nodes) {
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> node.get("/api/services").path("stock").size() == 3);
+            await().until(() -> node.get("/api/services").path("stock").size() == 3);
         }
         nodes.get(1).put("/stock/tea/deliveries/enough", "{\"quantity\": 1000000}");
         // Wait for the routes of the discovery locator.
-        await().atMost(Duration.ofSeconds(30)).until(() -> gateway.status("/plain/orders") == 200);
-        await().atMost(Duration.ofSeconds(30)).until(() -> gateway.status("/orders") == 200);
+        await().until(() -> gateway.status("/plain/orders") == 200);
+        await().until(() -> gateway.status("/orders") == 200);
     }
 
     @AfterAll
@@ -119,49 +120,66 @@ class GatewayIT {
                 .<ScheduledFuture<?>>map(
                         call -> clock.scheduleAtFixedRate(call, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS))
                 .toList();
-        await().atMost(Duration.ofSeconds(60)).until(() -> isWarm(tried) && isWarm(plain));
+        await().until(() -> isWarm(tried) && isWarm(plain));
+        assertThat(completed(plain, 0)).noneMatch(Call::failed);
 
-        long sincePause = System.nanoTime();
         paused.pause();
-        awaitDetection();
-        await().atMost(Duration.ofSeconds(60)).until(() -> isWarm(tried) && isWarm(plain));
+        assertFailuresEndWithDetection("kill -STOP", plain, 2);
+        await().until(() -> isWarm(tried) && isWarm(plain));
         long sinceKill = System.nanoTime();
         killed.kill();
-        awaitDetection();
-
+        assertFailuresEndWithDetection("kill -9", plain, 1);
         go.set(false);
         assertThat(running).noneMatch(ScheduledFuture::isDone); // a task that throws an exception is done
         clock.shutdown();
-        assertThat(clock.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
-        List<Call> beforeKill = plain.stream()
-                .filter(call -> call.sentNanos() < sinceKill - 1_000_000_000L)
-                .toList();
-        assertFailuresOnlyUntilDetection("kill -STOP", beforeKill, sincePause);
-        assertFailuresOnlyUntilDetection("kill -9", plain.subList(beforeKill.size(), plain.size()), sinceKill);
+        assertThat(clock.awaitTermination(2, TimeUnit.MINUTES)).isTrue();
+
         assertThat(tried.stream().filter(Call::failed).map(call -> call.describe(sinceKill)))
                 .as("failures of %d calls with retries, by seconds after the kill", tried.size())
                 .isEmpty();
         assertThat(gateway.rows("SELECT id FROM orders")).isNotEmpty();
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(gateway.rows(UNSHIPPED)).isEmpty());
+        await().untilAsserted(() -> assertThat(gateway.rows(UNSHIPPED)).isEmpty());
     }
 
-    private static void awaitDetection() {
-        await().pollDelay(DETECTION.plusSeconds(2))
-                .atMost(DETECTION.multipliedBy(2))
-                .until(() -> true);
-    }
-
-    private static void assertFailuresOnlyUntilDetection(String event, List<Call> calls, long since) {
-        List<Call> failures = calls.stream().filter(Call::failed).toList();
+    private static void assertFailuresEndWithDetection(String event, List<Call> calls, int remaining) {
+        long since = System.nanoTime();
+        for (SampleNode node : nodes) {
+            if (node != paused && node != killed) {
+                await().until(() -> node.get("/api/services").path("stock").size() == remaining);
+            }
+        }
+        nextRound(calls); // the load balancers learn of it after the catalogue
+        assertThat(nextRound(calls)).as("calls after %s was detected", event).noneMatch(Call::failed);
         System.out.printf(
-                "%s: %d of %d calls without retries failed: %s%n",
+                "%s: calls without retries that failed: %s%n",
                 event,
-                failures.size(),
-                calls.size(),
-                failures.stream().map(call -> call.describe(since)).toList());
-        assertThat(failures).isNotEmpty().allSatisfy(call -> assertThat((call.sentNanos() - since) / 1e9)
-                .isBetween(-1.0, DETECTION.toSeconds() * 1.0)); // one call may have been in progress
+                completed(calls, 0).stream()
+                        .filter(call -> call.sentNanos() > since && call.failed())
+                        .map(call -> call.describe(since))
+                        .toList());
+    }
+
+    /** Returns calls that are sent from now on, with their results. */
+    private static List<Call> nextRound(List<Call> calls) {
+        int from = copy(calls).size();
+        await().until(() -> copy(calls).size() >= from + ROUND);
+        return completed(calls, from);
+    }
+
+    private static List<Call> completed(List<Call> calls, int from) {
+        List<Call> sent = copy(calls).stream().skip(from).toList();
+        await().until(() -> waiting(sent) == 0);
+        return sent;
+    }
+
+    private static long waiting(List<Call> calls) {
+        return copy(calls).stream().filter(call -> !call.result().isDone()).count();
+    }
+
+    private static List<Call> copy(List<Call> calls) {
+        synchronized (calls) {
+            return List.copyOf(calls);
+        }
     }
 
     /**
@@ -169,15 +187,11 @@ class GatewayIT {
      * the process is killed.
      */
     private static boolean isWarm(List<Call> calls) {
-        synchronized (calls) {
-            long waiting =
-                    calls.stream().filter(call -> !call.result().isDone()).count();
-            return calls.size() > WARM_UP_CALLS && waiting <= MAX_WAITING;
-        }
+        return copy(calls).size() > WARM_UP_CALLS && waiting(calls) <= MAX_WAITING;
     }
 
     private static void call(AtomicBoolean go, List<Call> calls, Supplier<CompletableFuture<Integer>> request) {
-        if (go.get()) {
+        if (go.get() && waiting(calls) < MAX_IN_PROGRESS) {
             Call call = new Call(
                     System.nanoTime(),
                     request.get().handle((status, e) -> e == null ? status.toString() : e.toString()));

@@ -245,7 +245,7 @@ public final class SampleNode implements AutoCloseable {
 
     private void exited() {
         try {
-            if (!process.waitFor(30, TimeUnit.SECONDS)) {
+            if (!process.waitFor(2, TimeUnit.MINUTES)) {
                 process.destroyForcibly();
                 throw new IllegalStateException("The node did not stop\n" + log());
             }

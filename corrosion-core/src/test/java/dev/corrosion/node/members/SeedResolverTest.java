@@ -67,7 +67,7 @@ class SeedResolverTest {
         try (SeedResolver resolver = new SeedResolver(List.of(seeds), executor)) {
             CompletableFuture<List<InetSocketAddress>> found = new CompletableFuture<>();
             resolver.resolve(found::complete);
-            return found.get(30, TimeUnit.SECONDS);
+            return found.get(2, TimeUnit.MINUTES);
         }
     }
 }

@@ -21,7 +21,7 @@ class ThreadEventLoopTest {
             loop.schedule(Duration.ofMillis(40), last::countDown);
             revoke.run();
 
-            assertThat(last.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(last.await(2, TimeUnit.MINUTES)).isTrue();
             assertThat(ran).containsExactly("kept");
         }
     }

@@ -57,7 +57,7 @@ final class TombstoneWorld implements AutoCloseable {
     private final Random random;
     private final Fault fault;
     private final List<TombstoneNode> nodes = new ArrayList<>();
-    private final Map<TombstoneNode, Long> awaySince = new HashMap<>();
+    private final Map<TombstoneNode, Long> awaySince = new LinkedHashMap<>();
     private final List<Session> sessions = new ArrayList<>();
     private final List<PushedVersion> inFlight = new ArrayList<>();
     private final Map<ActorId, Map<Long, TombstoneNode.Version>> written = new LinkedHashMap<>();

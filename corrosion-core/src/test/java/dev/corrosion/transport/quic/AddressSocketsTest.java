@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.condition.OS;
  * Nodes that listen on all addresses. On Linux all of 127.0.0.0/8 is local, and a socket bound to all addresses answers
  * from 127.0.0.1, as with a second address of a network card.
  */
-@Timeout(60)
 @EnabledOnOs(OS.LINUX)
 class AddressSocketsTest {
 

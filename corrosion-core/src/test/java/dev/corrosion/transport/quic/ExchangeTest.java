@@ -21,9 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class ExchangeTest {
 
     private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);
@@ -39,7 +37,7 @@ class ExchangeTest {
             };
             ResponseCollector requester = new ResponseCollector(() -> NOW);
             a.transport().exchange(b.address(), bytes("count"), requester);
-            await().atMost(Duration.ofSeconds(30)).until(() -> requester.ends.get() == 1);
+            await().until(() -> requester.ends.get() == 1);
             assertThat(requester.numbers())
                     .isEqualTo(IntStream.range(0, count).boxed().toList());
             assertThat(requester.failures).isEmpty();
@@ -79,7 +77,7 @@ class ExchangeTest {
             await().during(Duration.ofMillis(500)).until(() -> requester.frames.size() == 1 && sent.get() < 200);
 
             gate.complete(null);
-            await().atMost(Duration.ofSeconds(30)).until(() -> requester.ends.get() == 1);
+            await().until(() -> requester.ends.get() == 1);
             assertThat(requester.frames).hasSize(400);
         }
     }

@@ -91,9 +91,9 @@ class FeatureNegotiationTest {
         };
         Payload request = NewerMessages.message("hello");
 
-        assertThat(request(sameVersion, request).get(10, TimeUnit.SECONDS)).isEqualTo(request.complete());
+        assertThat(request(sameVersion, request).get(2, TimeUnit.MINUTES)).isEqualTo(request.complete());
         assertThatExceptionOfType(ExecutionException.class)
-                .isThrownBy(() -> request(firstRelease, request).get(10, TimeUnit.SECONDS))
+                .isThrownBy(() -> request(firstRelease, request).get(2, TimeUnit.MINUTES))
                 .withCauseInstanceOf(IOException.class)
                 .withMessageContaining("does not understand");
     }

@@ -20,13 +20,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class LostPeerTest {
 
     private static QuicOptions shortTimeout(QuicOptions options) {
-        return options.withTimeouts(Duration.ofSeconds(30), Duration.ofMillis(500));
+        return options.withTimeouts(TestNode.NEVER_IDLE, Duration.ofMillis(500));
     }
 
     @Test
@@ -38,7 +36,7 @@ class LostPeerTest {
             await().until(() -> b.listener().frames.size() == 1);
             relay.interrupted = true;
             a.transport().sendFrame(relay.address(), numbered(1, 8));
-            await().atMost(Duration.ofSeconds(8)).until(() -> a.stats().connections() == 0);
+            await().until(() -> a.stats().connections() == 0);
             relay.interrupted = false;
             await().until(() -> {
                 a.transport().sendFrame(relay.address(), numbered(2, 8));
@@ -82,8 +80,7 @@ class LostPeerTest {
                 nodes.add(TestNode.open());
             }
             nodes.forEach(node -> node.transport().sendFrame(hub.address(), numbered(0, 8)));
-            await().atMost(Duration.ofSeconds(20))
-                    .until(() -> hub.listener().frames.size() == count);
+            await().until(() -> hub.listener().frames.size() == count);
         } finally {
             nodes.forEach(TestNode::close);
         }

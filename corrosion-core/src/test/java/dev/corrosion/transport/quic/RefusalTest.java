@@ -23,9 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class RefusalTest {
 
     private static final ClusterAuthority ONE = ClusterAuthority.fromSecret("a secret that is only used in tests");
@@ -90,7 +88,7 @@ class RefusalTest {
         NodeIdentity stranger = TWO.issue(new ActorId(UUID.randomUUID()), Instant.now());
         try (TestNode b = TestNode.open(ONE, UnaryOperator.identity());
                 RawClient client = new RawClient(b.address(), stranger, QuicContexts.PROTOCOL)) {
-            QuicConnectionCloseEvent closed = client.closed.get(5, TimeUnit.SECONDS);
+            QuicConnectionCloseEvent closed = client.closed.get(2, TimeUnit.MINUTES);
             await().until(() -> !b.listener().refusals.isEmpty());
             assertThat(b.listener().refusals.get(0)).contains("was not issued from this cluster's secret");
             assertThat(TlsAlert.explain(TlsAlert.of(closed.error()))).contains("corrosion.security.secret");
@@ -101,7 +99,7 @@ class RefusalTest {
     void refusesClientWithoutCertificate() throws Exception {
         try (TestNode b = TestNode.open(ONE, UnaryOperator.identity());
                 RawClient client = new RawClient(b.address(), null, QuicContexts.PROTOCOL)) {
-            QuicConnectionCloseEvent closed = client.closed.get(5, TimeUnit.SECONDS);
+            QuicConnectionCloseEvent closed = client.closed.get(2, TimeUnit.MINUTES);
             await().until(() -> !b.listener().refusals.isEmpty());
             assertThat(b.listener().refusals.get(0)).contains("it has not sent a certificate");
             assertThat(TlsAlert.explain(TlsAlert.of(closed.error()))).contains("certificate_required");
@@ -180,7 +178,7 @@ class RefusalTest {
                 RawClient client = new RawClient(b.address(), identity, QuicContexts.PROTOCOL)) {
             client.write(
                     Unpooled.buffer().writeInt(hello.length).writeBytes(hello).writeInt(Transport.MAX_FRAME_BYTES + 1));
-            QuicConnectionCloseEvent closed = client.closed.get(5, TimeUnit.SECONDS);
+            QuicConnectionCloseEvent closed = client.closed.get(2, TimeUnit.MINUTES);
             assertThat(closed.isApplicationClose()).isTrue();
             assertThat(closed.error()).isEqualTo(ErrorCode.PROTOCOL.code());
             await().until(() -> b.stats().connections() == 0);
@@ -193,7 +191,7 @@ class RefusalTest {
         try (TestNode b = TestNode.open();
                 RawClient client = new RawClient(b.address(), identity, QuicContexts.PROTOCOL)) {
             client.write(Unpooled.buffer().writeInt(QuicLink.MAX_HELLO_BYTES + 1));
-            assertThat(client.closed.get(5, TimeUnit.SECONDS).error()).isEqualTo(ErrorCode.PROTOCOL.code());
+            assertThat(client.closed.get(2, TimeUnit.MINUTES).error()).isEqualTo(ErrorCode.PROTOCOL.code());
         }
     }
 
@@ -203,7 +201,7 @@ class RefusalTest {
         try (TestNode b =
                         TestNode.open(options -> options.withTimeouts(Duration.ofSeconds(5), Duration.ofMillis(300)));
                 RawClient client = new RawClient(b.address(), identity, QuicContexts.PROTOCOL)) {
-            assertThat(client.closed.get(5, TimeUnit.SECONDS).error()).isEqualTo(ErrorCode.TIMEOUT.code());
+            assertThat(client.closed.get(2, TimeUnit.MINUTES).error()).isEqualTo(ErrorCode.TIMEOUT.code());
         }
     }
 

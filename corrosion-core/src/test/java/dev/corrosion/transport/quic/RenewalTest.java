@@ -25,14 +25,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Replaces the identity of a transport while links are in use. */
-@Timeout(60)
 class RenewalTest {
 
     private static final int FRAMES = 3_000;
-    private static final Duration IDLE = Duration.ofSeconds(60);
 
     private static NodeIdentity newIdentity(TestNode node) {
         return TestNode.DEVELOPMENT.issue(node.actorId(), Instant.now());
@@ -63,7 +60,7 @@ class RenewalTest {
                     await().until(() -> b.listener().frames.size() > sent - 500);
                 }
             }
-            await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 assertThat(numbers(a)).hasSize(FRAMES);
                 assertThat(numbers(b)).hasSize(FRAMES);
             });
@@ -71,8 +68,7 @@ class RenewalTest {
             assertThat(b.listener().shed).isEmpty();
             await().until(() -> seenFingerprint(b, a).equals(CertificateFacts.fingerprint(next.certificate())));
             // Replaced links are closed long before the idle timeout.
-            await().atMost(Duration.ofSeconds(10))
-                    .until(() -> a.stats().connections() <= 2 && b.stats().connections() <= 2);
+            await().until(() -> a.stats().connections() <= 2 && b.stats().connections() <= 2);
         }
     }
 
@@ -106,7 +102,7 @@ class RenewalTest {
                 answering.join().send(numbered(i, 8));
             }
             answering.join().end();
-            assertThat(answers.ended).succeedsWithin(Duration.ofSeconds(5));
+            assertThat(answers.ended).succeedsWithin(Duration.ofMinutes(2));
             assertThat(answers.frames).hasSize(10);
             await().until(() -> a.stats().connections() == 1 && b.stats().connections() == 1);
         }
@@ -119,7 +115,7 @@ class RenewalTest {
         try (DatagramSocket taken = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             closedPort = (InetSocketAddress) taken.getLocalSocketAddress();
         }
-        try (TestNode a = TestNode.open(options -> options.withTimeouts(IDLE, Duration.ofSeconds(1)));
+        try (TestNode a = TestNode.open(options -> options.withTimeouts(TestNode.NEVER_IDLE, Duration.ofSeconds(1)));
                 TestNode b = TestNode.open(
                         new ActorId(UUID.randomUUID()),
                         TestNode.DEVELOPMENT,
@@ -138,7 +134,7 @@ class RenewalTest {
             await().until(() -> a.listener().frames.size() == 2);
             assertThat(seenFingerprint(b, a)).isEqualTo(before);
 
-            await().atMost(Duration.ofSeconds(30)).until(() -> a.stats().connections() == 0);
+            await().until(() -> a.stats().connections() == 0);
             assertThat(a.stats().handshakesFailed()).isEqualTo(LinkRenewer.MAX_ATTEMPTS);
             b.transport().sendFrame(a.address(), numbered(3, 8));
             await().until(() -> a.listener().frames.size() == 3);

@@ -5,6 +5,7 @@ import dev.corrosion.transport.identity.ClusterAuthority;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -13,6 +14,9 @@ import java.util.function.UnaryOperator;
 record TestNode(ActorId actorId, QuicTransport transport, RecordingListener listener) implements AutoCloseable {
 
     static final ClusterAuthority DEVELOPMENT = ClusterAuthority.development();
+
+    /** Longer than any test waits, so that a link which closes has another reason. */
+    static final Duration NEVER_IDLE = Duration.ofHours(1);
 
     static TestNode open() {
         return open(UnaryOperator.identity());
@@ -33,6 +37,7 @@ record TestNode(ActorId actorId, QuicTransport transport, RecordingListener list
             UnaryOperator<HelloFrame> greeting) {
         QuicOptions options = QuicOptions.of(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), authority.issue(actorId, Instant.now()));
+        options = options.withTimeouts(NEVER_IDLE, options.connectTimeout());
         QuicTransport transport = QuicTransport.open(change.apply(options), Clock.systemUTC(), greeting);
         RecordingListener listener = new RecordingListener();
         transport.start(listener);

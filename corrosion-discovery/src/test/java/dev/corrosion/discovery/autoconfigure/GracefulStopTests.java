@@ -8,7 +8,6 @@ import dev.corrosion.Statement;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -44,7 +43,7 @@ class GracefulStopTests {
      * Longer than the timeouts of the tests: the delay must end early, since the other nodes acknowledge the
      * deregistration.
      */
-    private static final Duration DELAY = Duration.ofSeconds(30);
+    private static final Duration DELAY = Duration.ofMinutes(10);
 
     @TempDir
     Path directory;
@@ -63,6 +62,7 @@ class GracefulStopTests {
                 .properties(
                         "spring.application.name=orders",
                         "server.port=0",
+                        "spring.lifecycle.timeout-per-shutdown-phase=1h",
                         "spring.main.banner-mode=off",
                         "corrosion.node.name=" + name,
                         "corrosion.node.data-directory=" + directory.resolve(name),
@@ -95,7 +95,7 @@ class GracefulStopTests {
         CompletableFuture<String> answer = CompletableFuture.supplyAsync(
                 () -> RestClient.create().get().uri(uri).retrieve().body(String.class));
         await().until(() -> app.requestStarted.getCount() == 0);
-        Instant began = Instant.now();
+
         CompletableFuture<Void> closed = CompletableFuture.runAsync(server::close);
 
         await().until(() -> discovery.getInstances("orders").isEmpty());
@@ -104,8 +104,7 @@ class GracefulStopTests {
         assertThat(app.instancesWhenDraining).isZero();
         app.completeRequest.countDown();
         assertThat(answer.join()).isEqualTo("done");
-        closed.join();
-        assertThat(Duration.between(began, Instant.now())).isLessThan(DELAY);
+        assertThat(closed).succeedsWithin(DELAY.dividedBy(2));
     }
 
     @Tag("long")

@@ -103,7 +103,7 @@ class DnsServerTests {
     }
 
     private static List<String> addresses(DnsNameResolver resolver, String name) throws Exception {
-        return resolver.resolveAll(name).get(10, TimeUnit.SECONDS).stream()
+        return resolver.resolveAll(name).get(2, TimeUnit.MINUTES).stream()
                 .map(InetAddress::getHostAddress)
                 .toList();
     }

@@ -1,6 +1,7 @@
 package dev.corrosion.dns.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.dns.Catalogue;
 import dev.corrosion.dns.DnsClient;
@@ -20,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Prints how much of a core an answer by UDP takes, with everything that the operating system does for it. Checks the answers only,
  * since the speed depends on the machine.
  */
-@Tag("long")
 @NullUnmarked
 class ThroughputTests {
 
@@ -37,7 +37,34 @@ class ThroughputTests {
 
     @ParameterizedTest
     @CsvSource({"A, 0", "SRV, 0", "A, 1232"})
+    void answersEveryQueryOfABurst(String type, int payloadBytes) throws Exception {
+        withServer(type, payloadBytes, (client, query) -> assertThat(ask(client, query, BATCH))
+                .isEqualTo(BATCH));
+    }
+
+    @Tag("benchmark")
+    @ParameterizedTest
+    @CsvSource({"A, 0", "SRV, 0", "A, 1232"})
     void answersPerSecondOfOneCore(String type, int payloadBytes) throws Exception {
+        withServer(type, payloadBytes, (client, query) -> {
+            ask(client, query, WARM_UP);
+            long cpu = cpuNanos();
+            long time = System.nanoTime();
+            int answered = ask(client, query, MEASURED);
+            double cpuRate = answered * 1e9 / (cpuNanos() - cpu);
+            double rate = answered * 1e9 / (System.nanoTime() - time);
+            System.out.printf(
+                    "%s, %d bytes: %.0f answers per second of one core, %.0f in fact%n",
+                    type, payloadBytes, cpuRate, rate);
+            assertThat(answered).isEqualTo(MEASURED);
+        });
+    }
+
+    private interface Queries {
+        void send(DatagramChannel client, byte[] query) throws IOException;
+    }
+
+    private static void withServer(String type, int payloadBytes, Queries queries) throws Exception {
         try (TestCluster cluster = Catalogue.cluster(1)) {
             for (int i = 0; i < INSTANCES; i++) {
                 Catalogue.register(cluster.node(0).corrosion(), "db-" + i, "db", "10.0.0." + i, 80);
@@ -47,16 +74,8 @@ class ThroughputTests {
                     DatagramChannel client = DatagramChannel.open()) {
                 client.connect(server.address());
                 byte[] query = DnsClient.query(type, "db.service.consul", payloadBytes);
-                ask(client, query, WARM_UP);
-                long cpu = cpuNanos();
-                long time = System.nanoTime();
-                int answered = ask(client, query, MEASURED);
-                double cpuRate = MEASURED * 1e9 / (cpuNanos() - cpu);
-                double rate = MEASURED * 1e9 / (System.nanoTime() - time);
-                System.out.printf(
-                        "%s, %d bytes: %.0f answers per second of one core, %.0f in fact%n",
-                        type, payloadBytes, cpuRate, rate);
-                assertThat(answered).isEqualTo(MEASURED);
+                await().until(() -> ask(client, query, BATCH) > 0); // the zone is loaded
+                queries.send(client, query);
             }
         }
     }

@@ -63,7 +63,7 @@ class OwnPortTests {
         }
         int port = context.getBean(HttpServerLifecycle.class).port();
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(scheme + "://127.0.0.1:" + port + "/v1/health"))
-                .timeout(Duration.ofSeconds(20));
+                .timeout(Duration.ofMinutes(2));
         if (token != null) {
             request.header("authorization", "Bearer " + token);
         }
@@ -208,8 +208,7 @@ class OwnPortTests {
                     after.write(directory);
 
                     SSLContext trustsTheNewOne = after.client(false);
-                    await().atMost(Duration.ofSeconds(40))
-                            .ignoreExceptions()
+                    await().ignoreExceptions()
                             .until(() -> health(context, "https", trustsTheNewOne, null)
                                             .statusCode()
                                     == 200);
@@ -225,7 +224,7 @@ class OwnPortTests {
     private static HttpRequest health(ApplicationContext context) {
         int port = context.getBean(HttpServerLifecycle.class).port();
         return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + "/v1/health"))
-                .timeout(Duration.ofSeconds(20))
+                .timeout(Duration.ofMinutes(2))
                 .build();
     }
 

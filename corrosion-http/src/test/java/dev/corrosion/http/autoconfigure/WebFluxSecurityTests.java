@@ -106,7 +106,7 @@ class WebFluxSecurityTests {
     private static HttpRequest.Builder request(String path, ConfigurableApplicationContext context) {
         String port = context.getEnvironment().getProperty("local.server.port");
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/corrosion/v1/" + path))
-                .timeout(Duration.ofSeconds(20));
+                .timeout(Duration.ofMinutes(2));
     }
 
     private static int send(String password, HttpRequest.Builder request) throws IOException, InterruptedException {

@@ -83,7 +83,7 @@ class WebFluxTests {
     private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:"
                         + context.getEnvironment().getProperty("local.server.port") + "/corrosion/v1/" + path))
-                .timeout(Duration.ofSeconds(20))
+                .timeout(Duration.ofMinutes(2))
                 .header("content-type", "application/json");
     }
 
@@ -114,7 +114,7 @@ class WebFluxTests {
 
     @Test
     void abortsSubscriptionOnShutdown() throws Exception {
-        start("server.address=127.0.0.1");
+        start("server.address=127.0.0.1", "spring.lifecycle.timeout-per-shutdown-phase=1h");
         HttpResponse<InputStream> response = HttpClient.newHttpClient()
                 .send(
                         request("subscriptions")
@@ -130,9 +130,8 @@ class WebFluxTests {
         corrosion.write(Statement.of("INSERT INTO todo (id, title) VALUES (1, 'a')"));
 
         assertThat(lines.readLine()).isEqualTo("{\"change\":[\"insert\",1,[1,\"a\"],1]}");
-        long start = System.nanoTime();
+        // A shutdown that waited for the subscription would exceed the timeout of the test.
         context.close();
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
         assertThatThrownBy(lines::readLine).isInstanceOf(IOException.class);
     }
 

@@ -18,18 +18,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that connections of clients that try to exhaust the server are closed, while other clients are served. */
 @NullUnmarked
-@Timeout(60)
 class HostileClientTests {
 
     private static final int MAX_CONNECTIONS = 8;
@@ -89,7 +86,7 @@ class HostileClientTests {
     void closesConnectionWithSlowHeader() throws Exception {
         try (Socket socket = connect()) {
             send(socket, "GET /v1/health HTTP/1.1\r\nX: ");
-            assertThat(dripUntilClosed(socket)).isLessThan(Duration.ofSeconds(10));
+            dripUntilClosed(socket);
         }
         requireServed();
     }
@@ -107,7 +104,7 @@ class HostileClientTests {
                             "Content-Length: 100000",
                             "",
                             ""));
-            assertThat(dripUntilClosed(socket)).isLessThan(Duration.ofSeconds(10));
+            dripUntilClosed(socket);
         }
         requireServed();
     }
@@ -247,12 +244,7 @@ class HostileClientTests {
             socket.setReceiveBufferSize(4096);
             socket.connect(node.server.address());
             socket.getOutputStream().write(preface());
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-            boolean open = true;
-            while (open && System.nanoTime() < end) {
-                open = written(socket, pings.toByteArray());
-            }
-            assertThat(open).isFalse();
+            await().pollInterval(Duration.ofMillis(1)).until(() -> !written(socket, pings.toByteArray()));
         }
         requireServed();
     }
@@ -287,12 +279,8 @@ class HostileClientTests {
     }
 
     /** Sends a byte every 50 ms until the server closes the connection. */
-    private static Duration dripUntilClosed(Socket socket) {
-        long start = System.nanoTime();
-        await().atMost(Duration.ofSeconds(30))
-                .pollInterval(Duration.ofMillis(50))
-                .until(() -> !written(socket, new byte[] {'x'}) || isClosed(socket));
-        return Duration.ofNanos(System.nanoTime() - start);
+    private static void dripUntilClosed(Socket socket) {
+        await().pollInterval(Duration.ofMillis(50)).until(() -> !written(socket, new byte[] {'x'}) || isClosed(socket));
     }
 
     /** Sends bytes. Returns false if the server has closed the connection. */

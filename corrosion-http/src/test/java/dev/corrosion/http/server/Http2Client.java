@@ -35,7 +35,7 @@ import org.jspecify.annotations.NullUnmarked;
 @SuppressWarnings("FutureReturnValueIgnored") // who waits for lines hears of it
 public final class Http2Client implements AutoCloseable {
 
-    static final Duration TIMEOUT = Duration.ofSeconds(20);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** Returned by {@link Stream#next} at the end of a complete response. */
     public static final String END = "(end)";

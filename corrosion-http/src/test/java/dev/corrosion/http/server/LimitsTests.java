@@ -59,7 +59,7 @@ class LimitsTests {
     /** Sends a request and reads until the server closes the connection. */
     private String raw(String... parts) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout(120_000);
             for (String part : parts) {
                 socket.getOutputStream().write(bytes(part));
                 socket.getOutputStream().flush();
@@ -247,8 +247,7 @@ class LimitsTests {
             InputStream in = socket.getInputStream();
             assertThat(in.read()).isEqualTo('H');
 
-            await().atMost(Duration.ofSeconds(15))
-                    .untilAsserted(() -> assertThat(node.openConnections()).isZero());
+            await().untilAsserted(() -> assertThat(node.openConnections()).isZero());
         }
     }
 }

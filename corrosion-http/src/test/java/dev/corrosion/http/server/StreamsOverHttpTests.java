@@ -194,7 +194,7 @@ class StreamsOverHttpTests {
                 SubscriptionLimits.builder().changes(10).build());
         try (Socket socket = new Socket()) {
             socket.setReceiveBufferSize(4096);
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout(120_000);
             socket.connect(node.server.address());
             String head = "POST /v1/subscriptions HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n";
             String rest = "Connection: close\r\nContent-Length: " + QUERY.length() + "\r\n\r\n" + QUERY;

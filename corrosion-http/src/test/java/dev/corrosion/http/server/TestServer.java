@@ -28,7 +28,7 @@ public final class TestServer implements AutoCloseable {
             CREATE TABLE secret (id INTEGER NOT NULL PRIMARY KEY, word TEXT NOT NULL DEFAULT '');
             """;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     public final Corrosion corrosion;
     public final HttpApi api;

@@ -140,7 +140,7 @@ class UnfinishedStreamTests {
 
     private Socket send(String version, String path, String body) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port());
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(120_000);
         String head = "POST " + path + " " + version + "\r\nHost: localhost\r\nContent-Type: application/json\r\n";
         String all = head + "Content-Length: " + body.length() + "\r\n\r\n" + body;
         socket.getOutputStream().write(all.getBytes(StandardCharsets.US_ASCII));

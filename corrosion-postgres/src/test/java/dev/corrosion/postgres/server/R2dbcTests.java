@@ -28,7 +28,7 @@ import reactor.core.publisher.Mono;
 @NullUnmarked
 class R2dbcTests {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @TempDir
     static Path directory;

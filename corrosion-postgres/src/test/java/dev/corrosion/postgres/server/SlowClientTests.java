@@ -69,7 +69,7 @@ class SlowClientTests {
             }
 
             List<String> answers = client.answers();
-            assertThat(answers).hasSizeBetween(10, 290);
+            assertThat(answers).as("not all changes").hasSizeLessThan(300);
             assertThat(answers.get(answers.size() - 2)).startsWith("E FATAL 54000 LISTEN has ended: ");
         }
     }

@@ -23,7 +23,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 class AutoConfigureCorrosionTest {
 
-    private static final Duration SOON = Duration.ofSeconds(15);
+    private static final Duration SOON = Duration.ofMinutes(2);
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(

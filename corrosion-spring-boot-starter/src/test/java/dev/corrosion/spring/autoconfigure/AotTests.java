@@ -113,7 +113,7 @@ class AotTests {
                 assertThat(context.getBean(Corrosion.class).actorId()).isNotNull();
                 assertThat(context.getBean(Listener.class)
                                 .changes
-                                .poll(5, TimeUnit.SECONDS)
+                                .poll(2, TimeUnit.MINUTES)
                                 .value())
                         .isEqualTo(new Todo("1", "a"));
             } catch (InterruptedException e) {

@@ -85,14 +85,14 @@ class RestartTests {
             Corrosion corrosion = context.getBean(Corrosion.class);
             BlockingQueue<List<Row>> results = new LinkedBlockingQueue<>();
             Disposable live = corrosion.live(Statement.of("SELECT id FROM t")).subscribe(results::add);
-            assertThat(results.poll(5, TimeUnit.SECONDS)).isEmpty();
+            assertThat(results.poll(2, TimeUnit.MINUTES)).isEmpty();
 
             context.stop();
             context.start();
 
-            assertThat(results.poll(5, TimeUnit.SECONDS)).isEmpty();
+            assertThat(results.poll(2, TimeUnit.MINUTES)).isEmpty();
             corrosion.write(insert(1));
-            assertThat(results.poll(5, TimeUnit.SECONDS)).hasSize(1);
+            assertThat(results.poll(2, TimeUnit.MINUTES)).hasSize(1);
             live.dispose();
         });
     }

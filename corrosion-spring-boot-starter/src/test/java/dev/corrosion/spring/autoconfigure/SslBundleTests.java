@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Clock;
-import java.time.Duration;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,12 +81,10 @@ class SslBundleTests {
                     .withPropertyValues("corrosion.cluster.bootstrap=127.0.0.1:" + port)
                     .run(second -> {
                         Corrosion b = second.getBean(Corrosion.class);
-                        await().atMost(Duration.ofSeconds(15))
-                                .until(() -> subjectSeen(b, a).equals("CN=a"));
+                        await().until(() -> subjectSeen(b, a).equals("CN=a"));
                         replace("a", "renewed", "node.key");
                         replace("a", "renewed", "node.crt");
-                        await().atMost(Duration.ofSeconds(30))
-                                .until(() -> subjectSeen(b, a).equals("CN=renewed"));
+                        await().until(() -> subjectSeen(b, a).equals("CN=renewed"));
                         assertThat(a.status().warnings()).isEmpty();
                     });
         });

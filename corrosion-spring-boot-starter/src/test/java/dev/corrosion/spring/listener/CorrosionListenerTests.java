@@ -89,12 +89,12 @@ class CorrosionListenerTests {
         runner.withBean(Listeners.class).run(context -> {
             Listeners listeners = context.getBean(Listeners.class);
             CorrosionTemplate template = context.getBean(CorrosionTemplate.class);
-            assertThat(listeners.results.poll(5, TimeUnit.SECONDS)).isEmpty();
+            assertThat(listeners.results.poll(2, TimeUnit.MINUTES)).isEmpty();
 
             template.execute(insert("1", "a", 1), insert("2", "b", 2), insert("3", "c", 10), insert("4", "secret", 1))
                     .block();
 
-            assertThat(listeners.results.poll(5, TimeUnit.SECONDS)).containsExactly("b", "a");
+            assertThat(listeners.results.poll(2, TimeUnit.MINUTES)).containsExactly("b", "a");
             await().until(() -> listeners.changes.size() == 4);
             assertThat(listeners.changes)
                     .extracting(change -> change.value().id())
@@ -189,7 +189,7 @@ class CorrosionListenerTests {
     static class SessionTitles extends Titles {}
 
     private static void assertCalledOnce() throws InterruptedException {
-        assertThat(Titles.RESULTS.poll(10, TimeUnit.SECONDS)).isEmpty();
+        assertThat(Titles.RESULTS.poll(2, TimeUnit.MINUTES)).isEmpty();
         assertThat(Titles.RESULTS).isEmpty();
     }
 

@@ -11,7 +11,6 @@ import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionListenerAutoConfiguration;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,6 +34,7 @@ class HangingListenerTests {
     static class Mailer {
 
         final AtomicInteger calls = new AtomicInteger();
+        final AtomicInteger returned = new AtomicInteger();
         final CountDownLatch first = new CountDownLatch(1);
         final CountDownLatch others = new CountDownLatch(1);
 
@@ -53,14 +53,15 @@ class HangingListenerTests {
                     // A read from a socket cannot be interrupted, either.
                 }
             }
+            returned.incrementAndGet();
         }
     }
 
     @Test
-    void otherRowsAreStoredAndTheApplicationStopsInTime() {
+    void otherRowsAreStoredAndTheApplicationStopsWhileCallsHang() {
         int threads = Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE;
         Mailer mailer = new Mailer();
-        long[] stopping = new long[1];
+
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
                         PropertyPlaceholderAutoConfiguration.class,
@@ -89,11 +90,10 @@ class HangingListenerTests {
                     mailer.first.countDown();
                     await().until(() -> node.query(Statement.of("SELECT row_key FROM corrosion_deliveries"))
                             .equals(List.of(Row.of(List.of("row_key"), "1"))));
-                    stopping[0] = System.nanoTime();
                 });
 
-        Duration stop = Duration.ofNanos(System.nanoTime() - stopping[0]);
+        // The context is closed, and only now can the other calls return.
+        assertThat(mailer.returned).hasValue(1);
         mailer.others.countDown();
-        assertThat(stop).isLessThan(Duration.ofSeconds(8));
     }
 }

@@ -121,7 +121,7 @@ class RunningListenerTests {
 
     private void expect(Object... calls) throws InterruptedException {
         for (Object call : calls) {
-            assertThat(target.calls.poll(5, TimeUnit.SECONDS)).isEqualTo(call);
+            assertThat(target.calls.poll(2, TimeUnit.MINUTES)).isEqualTo(call);
         }
     }
 
@@ -253,7 +253,7 @@ class RunningListenerTests {
         assertThat(stopped.await(100, TimeUnit.MILLISECONDS)).isFalse();
         target.gate.countDown();
 
-        assertThat(stopped.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(stopped.await(2, TimeUnit.MINUTES)).isTrue();
         assertThat(target.calls).isEmpty();
     }
 
@@ -267,6 +267,6 @@ class RunningListenerTests {
 
         listeners.stop(stopped::countDown);
 
-        assertThat(stopped.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(stopped.await(2, TimeUnit.MINUTES)).isTrue();
     }
 }

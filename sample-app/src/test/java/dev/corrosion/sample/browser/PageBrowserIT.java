@@ -7,7 +7,6 @@ import dev.corrosion.browser.Chromium;
 import dev.corrosion.browser.Tab;
 import dev.corrosion.sample.SampleNode;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullUnmarked;
@@ -35,7 +34,6 @@ import tools.jackson.databind.JsonNode;
 class PageBrowserIT {
 
     private static final String SECRET = "a secret for the browser test";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int TAB = 9;
     private static final Path TARGET = Path.of("target");
 
@@ -62,7 +60,7 @@ class PageBrowserIT {
                 start("stock-1", "stock", "europe", bootstrap),
                 start("stock-2", "stock", "america", bootstrap));
         starting.forEach(node -> nodes.add(node.ready()));
-        await().atMost(PATIENCE).until(() -> gateway.aliveMembers().size() == nodes.size() - 1);
+        await().until(() -> gateway.aliveMembers().size() == nodes.size() - 1);
         chromium = Chromium.start(Path.of(System.getProperty("browser")), TARGET.resolve("browser.log"));
     }
 
@@ -91,8 +89,8 @@ class PageBrowserIT {
         tab.size(1200, 1000);
         tab.prefer("light");
         tab.navigate(nodes.get(0).url());
-        await().atMost(PATIENCE).until(() -> states().size() == nodes.size());
-        await().atMost(PATIENCE).until(() -> tab.text("#sql-status").startsWith("Live:"));
+        await().until(() -> states().size() == nodes.size());
+        await().until(() -> tab.text("#sql-status").startsWith("Live:"));
     }
 
     @AfterEach
@@ -110,7 +108,7 @@ class PageBrowserIT {
             assertThat(tab.text("#ring")).contains(name);
         }
         assertThat(states()).containsOnly("alive");
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(tab.text("#services"))
+        await().untilAsserted(() -> assertThat(tab.text("#services"))
                 .contains("gateway", "orders", "stock", "america")
                 .contains("up")
                 .doesNotContain("out"));
@@ -121,7 +119,7 @@ class PageBrowserIT {
     void showsReplicationTimeOfEachNode() {
         tab.click("#pulse");
 
-        await().atMost(PATIENCE).until(() -> tab.text("#pulse-result").startsWith("All 4 nodes have responded"));
+        await().until(() -> tab.text("#pulse-result").startsWith("All 4 nodes have responded"));
         assertThat(texts("#nodes .change")).hasSize(nodes.size()).allMatch(text -> text.matches("[0-9.]+ ms"));
     }
 
@@ -129,13 +127,13 @@ class PageBrowserIT {
     @Order(3)
     void liveQueryShowsWritesOfOtherNodes() {
         query("SELECT item, on_hand FROM stock WHERE item = 'tea'");
-        await().atMost(PATIENCE).until(() -> tab.text("#sql-result").contains("1000"));
+        await().until(() -> tab.text("#sql-result").contains("1000"));
 
         tab.click("#order .primary");
 
-        await().atMost(PATIENCE).until(() -> tab.text("#sql-result").contains("997"));
-        await().atMost(PATIENCE).until(() -> tab.text("#shop-result").startsWith("3 tea, taken by orders-1"));
-        await().atMost(PATIENCE).until(() -> tab.text("#orders").matches("(?s)tea\\s+3\\s+orders-1\\s+stock-.*"));
+        await().until(() -> tab.text("#sql-result").contains("997"));
+        await().until(() -> tab.text("#shop-result").startsWith("3 tea, taken by orders-1"));
+        await().until(() -> tab.text("#orders").matches("(?s)tea\\s+3\\s+orders-1\\s+stock-.*"));
     }
 
     @Test
@@ -143,8 +141,7 @@ class PageBrowserIT {
     void concurrentCountsLeaveOneValue() {
         tab.click("#race");
 
-        await().atMost(PATIENCE)
-                .until(() -> tab.text("#shop-result").matches("stock-. counted .*, stock-. counted .*"));
+        await().until(() -> tab.text("#shop-result").matches("stock-. counted .*, stock-. counted .*"));
         assertThat(tab.text("#stock")).containsPattern("tea\\s+\\d+\\s+\\d+\\s+stock-");
     }
 
@@ -152,12 +149,11 @@ class PageBrowserIT {
     @Order(4)
     void reportsPositionOfSqlErrorsAndRejectsWrites() {
         query("SELECT item,\n  on_hnd FROM stock");
-        await().atMost(PATIENCE)
-                .until(() -> tab.text("#sql-error").contains("line 2, column 3: no such column: on_hnd"));
+        await().until(() -> tab.text("#sql-error").contains("line 2, column 3: no such column: on_hnd"));
         assertThat(tab.evaluate("getSelection().toString()").asString()).isEqualTo("on_hnd");
 
         query("DELETE FROM orders");
-        await().atMost(PATIENCE).until(() -> tab.text("#sql-error").contains("DELETE is not a query"));
+        await().until(() -> tab.text("#sql-error").contains("DELETE is not a query"));
         tab.ignoreErrors("400 (Bad Request)");
     }
 
@@ -186,9 +182,9 @@ class PageBrowserIT {
     void hasNoAccessibilityViolations(String scheme) {
         tab.prefer(scheme);
         tab.click("#pulse");
-        await().atMost(PATIENCE).until(() -> tab.text("#pulse-result").startsWith("All 4 nodes have responded"));
+        await().until(() -> tab.text("#pulse-result").startsWith("All 4 nodes have responded"));
         tab.click("#calls");
-        await().atMost(PATIENCE).until(() -> tab.isTrue("document.querySelectorAll('#strip i').length > 40"));
+        await().until(() -> tab.isTrue("document.querySelectorAll('#strip i').length > 40"));
         tab.click("#calls");
         tab.screenshot(TARGET.resolve("page-" + scheme + ".png"));
 
@@ -211,7 +207,7 @@ class PageBrowserIT {
         assertThat(dark).isNotEqualTo(light);
 
         tab.navigate(nodes.get(0).url());
-        await().atMost(PATIENCE).until(() -> states().size() == nodes.size());
+        await().until(() -> states().size() == nodes.size());
 
         assertThat(tab.evaluate(background).asString()).isEqualTo(dark);
         tab.click("#theme");
@@ -239,25 +235,24 @@ class PageBrowserIT {
                     if (seen.at(-1) !== state) seen.push(state);
                 }).observe(document.querySelector('#nodes'), { childList: true, subtree: true })""");
         tab.click("#calls");
-        await().atMost(PATIENCE).until(() -> tab.text("#tally").contains("stock-2"));
+        await().until(() -> tab.text("#tally").contains("stock-2"));
         assertThat(tab.text("#sql-result")).containsPattern("stock\\s+2");
 
         nodes.remove(3).kill();
 
         // About half of the orders belong to the killed instance, until the other one takes over.
-        await().atMost(PATIENCE).until(() -> {
+        await().until(() -> {
             tab.click("#order .primary");
             return strings("seen").contains("suspect") && tab.text("#orders").contains("not shipped yet");
         });
         tab.screenshot(TARGET.resolve("page-suspect.png"));
-        await().atMost(PATIENCE).until(() -> strings("seen").contains("down"));
+        await().until(() -> strings("seen").contains("down"));
         assertThat(strings("seen").stream().filter(state -> !state.equals("alive")))
                 .containsExactly("suspect", "down");
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(texts("#services .state")).contains("out"));
-        await().atMost(PATIENCE).until(() -> tab.text("#sql-result").matches("(?s).*stock\\s+1.*"));
+        await().untilAsserted(() -> assertThat(texts("#services .state")).contains("out"));
+        await().until(() -> tab.text("#sql-result").matches("(?s).*stock\\s+1.*"));
         assertThat(tab.text("#news")).contains("stock-2 is down");
-        await().atMost(PATIENCE).until(() -> !tab.text("#orders").contains("not shipped yet"));
+        await().until(() -> !tab.text("#orders").contains("not shipped yet"));
         tab.click("#calls");
         assertThat(tab.text("#tally")).contains("failed 0");
         tab.screenshot(TARGET.resolve("page-down.png"));
