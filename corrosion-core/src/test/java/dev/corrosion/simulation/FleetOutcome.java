@@ -117,11 +117,10 @@ final class FleetOutcome {
     void checkConflictReported(Machine shop, Machine rival) {
         eventually(Check.CONFLICT_REPORTED, process -> {
             NodeStatus status = process.node().status();
-            Machine other = process.machine() == shop ? rival : shop;
             boolean involved = process.machine() == shop || process.machine() == rival;
             boolean reported = Stream.concat(status.warnings().stream(), status.problems().stream())
-                    .anyMatch(line -> line.contains("orders") && line.contains(other.toString()));
-            return involved && !reported ? List.of("does not name " + other + " in " + status.warnings()) : List.of();
+                    .anyMatch(line -> line.contains("orders") && line.contains(rival.toString()) && world.machines.stream().anyMatch(other -> other != rival && line.contains(other.toString())));
+            return involved && !reported ? List.of("does not name both nodes in " + status.warnings()) : List.of();
         });
         checkSynced();
     }
