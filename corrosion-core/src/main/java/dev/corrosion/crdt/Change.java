@@ -42,6 +42,11 @@ public record Change(
         return cid.equals(SENTINEL);
     }
 
+    /** Returns the sentinel that this change of a cell implies. */
+    Change asSentinel() {
+        return new Change(table, pk, SENTINEL, null, cl, dbVersion, site, cl, seq, ts);
+    }
+
     /** Returns the approximate size when sent or stored, at least the size of key and value. */
     public int estimatedBytes() {
         return FIXED_BYTES + table.length() + pk.length + cid.length() + ts.length() + valueBytes(val);

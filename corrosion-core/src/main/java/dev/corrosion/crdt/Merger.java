@@ -62,6 +62,10 @@ final class Merger {
             }
             if (whole && isUnknown(change)) {
                 impact.add(DeferredChanges.keep(statements, actors, change));
+                UserTable table = catalog.writable(statements, change.table());
+                if (table != null && table.columns().isEmpty()) {
+                    rowOf(change).apply(change.asSentinel()); // an insert with cells has none of its own (L1)
+                }
                 return;
             }
             impact.add(rowOf(change).apply(change));

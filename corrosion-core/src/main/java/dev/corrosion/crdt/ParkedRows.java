@@ -101,6 +101,8 @@ public final class ParkedRows {
             }
             if (!known.isEmpty()) {
                 mergeOrPark(known);
+            } else if (table.columns().isEmpty()) {
+                mergeOrPark(row); // the cells stay parked, and make the row exist
             }
         }
     }
