@@ -84,7 +84,8 @@ final class FleetObservers implements Invariant {
         process.node()
                 .subscribe(table.select())
                 .subscribe(
-                        event -> {
+                        sent -> {
+                            SubscriptionEvent event = world.plantedBug().event(process, sent);
                             if (event instanceof SubscriptionEvent.RowSnapshot snapshot) {
                                 put.accept(snapshot.row());
                             } else if (event instanceof SubscriptionEvent.RowChange change) {

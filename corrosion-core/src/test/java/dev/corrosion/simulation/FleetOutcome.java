@@ -119,7 +119,10 @@ final class FleetOutcome {
             NodeStatus status = process.node().status();
             boolean involved = process.machine() == shop || process.machine() == rival;
             boolean reported = Stream.concat(status.warnings().stream(), status.problems().stream())
-                    .anyMatch(line -> line.contains("orders") && line.contains(rival.toString()) && world.machines.stream().anyMatch(other -> other != rival && line.contains(other.toString())));
+                    .anyMatch(line -> line.contains("orders")
+                            && line.contains(rival.toString())
+                            && world.machines.stream()
+                                    .anyMatch(other -> other != rival && line.contains(other.toString())));
             return involved && !reported ? List.of("does not name both nodes in " + status.warnings()) : List.of();
         });
         checkSynced();

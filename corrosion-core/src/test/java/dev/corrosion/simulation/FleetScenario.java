@@ -35,7 +35,7 @@ final class FleetScenario {
      *
      * @param findings first violation of each check
      */
-    record Report(String summary, Map<Check, String> findings, String hash) {}
+    record Report(String summary, Map<Check, String> findings) {}
 
     private final Random random;
     private final World world;
@@ -66,7 +66,7 @@ final class FleetScenario {
                 Duration.ZERO,
                 RETENTION,
                 Duration.ofMillis(1000L + random.nextInt(2000)),
-                Duration.ofSeconds(40),
+                Duration.ofSeconds(90),
                 random.nextInt(3) == 0 ? 20 : Long.MAX_VALUE - 1,
                 SimulatedNode.SNAPSHOT_BYTES,
                 0,
@@ -91,14 +91,14 @@ final class FleetScenario {
                 + fleet.history.writes().size() + " writes, "
                 + fleet.history.uncertainRows() + " of " + fleet.history.rows() + " rows uncertain, order "
                 + (observers.isOrderGivenUp() ? "given up, " : "kept, ") + world.time.now() / 1_000_000_000 + " s";
-        return new Report(summary, fleet.findings.all(), world.log.hash());
+        return new Report(summary, fleet.findings.all());
     }
 
     private void play() {
         deploy();
         boolean alone = world.machines.size() == 1;
         boolean absenceFirst = random.nextBoolean(); // before the first collection, rows have no sentinels
-        boolean absence = world.machines.size() > 2 && random.nextBoolean();
+        boolean absence = !alone && random.nextInt(5) < 2;
         boolean agreed = (!absence || !absenceFirst || longAbsence())
                 && faultsAndReleases()
                 && (!absence || absenceFirst || longAbsence());
@@ -109,6 +109,9 @@ final class FleetScenario {
         outcome.checkRows();
         if (!alone && random.nextInt(10) == 0) {
             fillAndEmptyArchive();
+        }
+        if (fleet.lostDisks() >= world.machines.size()) {
+            restartAll();
         }
         outcome.checkCollected();
         outcome.checkSpace();
@@ -145,7 +148,7 @@ final class FleetScenario {
         Faults faults = new Faults(world, mix);
         faults.start();
         Duration active = world.settings().active();
-        workload.spread(40, active);
+        workload.spread(30, active);
         boolean volumes = world.machines.size() == 1 || random.nextBoolean();
         int operations = random.nextInt(6);
         Machine machine = any();
@@ -175,18 +178,36 @@ final class FleetScenario {
         }
         Machine away = any();
         story.add("absence " + away);
+        // Of two nodes, one collects only if the other has left.
+        boolean leaves = world.machines.size() == 2 || random.nextBoolean();
+        if (leaves) {
+            fleet.stop(away);
+            world.run(Duration.ofSeconds(1));
+        }
         world.cutOff(away);
+        away.start();
         workload.spread(25, RETENTION);
         world.run(RETENTION);
         if (random.nextInt(3) == 0) {
             fleet.switchRelease(away, random.nextBoolean());
         }
-        world.run(MEMBER_RETENTION.plus(RETENTION.multipliedBy(2)));
+        world.run(RETENTION.multipliedBy(2).plus(leaves ? Duration.ZERO : MEMBER_RETENTION));
         world.log.note(away + " returns");
         world.links.heal();
         workload.spread(5, RETENTION);
         world.run(RETENTION.plusSeconds(1));
         return agree();
+    }
+
+    /** A cluster that may have lost half of its members collects tombstones only after a restart (G1). */
+    private void restartAll() {
+        story.add("restart");
+        world.run(MEMBER_RETENTION.multipliedBy(2));
+        for (Machine machine : world.machines) {
+            fleet.stop(machine);
+            machine.start();
+            agree();
+        }
     }
 
     private void fillAndEmptyArchive() {

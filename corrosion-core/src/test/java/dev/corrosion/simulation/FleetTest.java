@@ -2,10 +2,14 @@ package dev.corrosion.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.Row;
+import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.query.Seeds;
+import dev.corrosion.simulation.FleetFindings.Check;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +47,38 @@ class FleetTest {
     @MethodSource("manySeeds")
     void keepsItsGuaranteesWithManySeeds(long seed) {
         run(seed);
+    }
+
+    @Test
+    void findsPlantedBugs() {
+        PlantedBug bugs = new PlantedBug() {
+            @Override
+            public SubscriptionEvent event(NodeRun process, SubscriptionEvent event) {
+                return event instanceof SubscriptionEvent.RowChange change ? withKeyOnly(change) : event;
+            }
+
+            @Override
+            public void agreed(World world) {
+                world.write(world.machines.get(0), "DELETE FROM orders");
+            }
+        };
+
+        assertThat(FleetScenario.run(3, directory, bugs, null).findings())
+                .containsKeys(Check.WHOLE_ROWS, Check.NOTHING_LOST, Check.SYNCED);
+    }
+
+    private static SubscriptionEvent withKeyOnly(SubscriptionEvent.RowChange change) {
+        Object[] values = new Object[change.row().columns().size()];
+        values[0] = change.row().getLong("id");
+        return new SubscriptionEvent.RowChange(
+                change.type(),
+                change.rowId(),
+                Row.of(change.row().columns(), values),
+                change.old(),
+                change.changeId(),
+                change.actor(),
+                change.version(),
+                change.last());
     }
 
     private void run(long seed) {
