@@ -94,7 +94,7 @@ public final class IncompleteRows {
     }
 
     /** Admits changes read from another database, which knows which of their rows are whole. */
-    public List<Change> admitFrom(Connection source, List<Change> changes) throws SQLException {
+    List<Change> admitFrom(Connection source, List<Change> changes) throws SQLException {
         List<Change> admitted = new ArrayList<>(changes.size());
         try (PreparedStatements there = new PreparedStatements(source)) {
             for (List<Change> row : byRow(changes)) {

@@ -368,6 +368,15 @@ public final class Replica implements ConnectionSetup {
         return atomically(statements(connection), changes, all -> applyVersions(connection, all));
     }
 
+    /** Merges versions read from another database. Rows that are incomplete there stay so (rule R6). */
+    public MergeResult mergeVersions(Connection connection, Connection source, List<Change> changes)
+            throws SQLException {
+        return atomically(
+                statements(connection),
+                changes,
+                all -> applyVersions(connection, incompleteRows(connection).admitFrom(source, all)));
+    }
+
     /**
      * Merges complete versions like {@link #mergeVersions}, but without a savepoint, for which SQLite would copy each
      * page before it changes.

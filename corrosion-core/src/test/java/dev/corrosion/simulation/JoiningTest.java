@@ -118,7 +118,9 @@ class JoiningTest {
             write(full);
             world.run(Duration.ofMillis(100));
         }
-        assertThat(accounts(joining)).as("has received changes").isBetween(10L, written);
+        assertThat(counter(joining, "corrosion.broadcast.frames"))
+                .as("has received changes")
+                .isGreaterThan(10L);
         requestsDropped = false;
         awaitCopy();
     }

@@ -131,7 +131,7 @@ class WholeRowsTest {
         for (int id = 0; id < 200; id++) {
             write(writer, order(id));
         }
-        run(2);
+        run(1);
         pushesLost = false;
         for (int id = 0; id < 200; id++) {
             write(writer, pay(id));

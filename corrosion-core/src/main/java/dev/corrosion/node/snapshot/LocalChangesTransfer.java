@@ -171,10 +171,7 @@ public final class LocalChangesTransfer {
             return true;
         }
         try {
-            copy.replica()
-                    .mergeVersions(
-                            connection,
-                            copy.replica().incompleteRows(connection).admitFrom(live, changes));
+            copy.replica().mergeVersions(connection, live, changes);
             return true;
         } catch (MergeException e) {
             leftOut += changes.size();
