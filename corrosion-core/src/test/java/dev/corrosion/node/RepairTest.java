@@ -49,7 +49,7 @@ class RepairTest {
     }
 
     @Test
-    void storesChangesOfUnknownTableUntilItExists() {
+    void keepsTableOfNewerReleaseUntilItIsDeclared() {
         Corrosion old = cluster.start("old");
         Corrosion current = cluster.start(cluster.options("new", TestCluster.NO_SECRET)
                 .schema("more", "CREATE TABLE extra (id TEXT PRIMARY KEY, value TEXT)"));
@@ -59,7 +59,7 @@ class RepairTest {
         awaitMembers(old, 1);
         await().until(() -> todos(old).size() == 2);
         await().until(() -> old.status().missingVersions() == 0);
-        assertThat(old.status().warnings()).hasSize(1).allMatch(warning -> warning.contains("extra"));
+        assertThat(old.status().warnings()).isEmpty();
         cluster.stop(current);
 
         cluster.stop(old);
