@@ -75,7 +75,7 @@ public final class ChangeReader implements AutoCloseable {
         for (Change change = cursor.next(); change != null; change = cursor.next()) {
             bytes += change.estimatedBytes();
             if (bytes > maxBytes && !changes.isEmpty() && !sameSeq(changes, change)) {
-                return new ChangePage(changes, false, complete);
+                return new ChangePage(changes, false, complete, cursor.fillsCells());
             }
             changes.add(change);
         }

@@ -96,6 +96,11 @@ final class LocalWrites {
         return seq > 0;
     }
 
+    /** Returns the number of assigned seqs. */
+    long seqs() {
+        return seq;
+    }
+
     Set<Long> tables() {
         return tables;
     }

@@ -41,6 +41,7 @@ public final class Replica implements ConnectionSetup {
     private final ReplicatedTables catalog = new ReplicatedTables();
     private final LocalWrites local = new LocalWrites(catalog);
     private final Versions versions = new Versions();
+    private final VersionSizes sizes = new VersionSizes();
     private final boolean keepIdentity;
     private final boolean offline;
     private boolean changingSchema;
@@ -314,8 +315,13 @@ public final class Replica implements ConnectionSetup {
             if (page.changes().isEmpty()) {
                 noteVersion();
             }
+            sizes.written(local, identity().number(), touched, page, maxBytes);
             return page;
         }
+    }
+
+    public VersionSizes sizes() {
+        return sizes;
     }
 
     /** Updates the state after a COMMIT. Called by {@link dev.corrosion.store.Database}. */

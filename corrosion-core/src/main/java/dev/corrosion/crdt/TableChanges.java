@@ -99,6 +99,17 @@ final class TableChanges {
         return select.executeQuery();
     }
 
+    /** Returns an upper bound for the changes of a version, without reading them. */
+    long maxChanges(long actor, long version) throws SQLException {
+        String of = " WHERE actor = ?1 AND version = ?2)";
+        String sql = "SELECT (SELECT total(iif(n = 0, 1, ?3 + (cl > 1))) FROM " + clock.rows() + of
+                + " + (SELECT count(*) FROM " + clock.cells() + of;
+        try (ResultSet row = select(sql, actor, version, table.columns().size())) {
+            row.next();
+            return row.getLong(1);
+        }
+    }
+
     long rowSeq(ResultSet row) throws SQLException {
         return row.getLong(keyParts + 4);
     }

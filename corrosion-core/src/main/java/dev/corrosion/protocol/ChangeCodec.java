@@ -21,6 +21,9 @@ final class ChangeCodec {
     private static final int TEXT = 3;
     private static final int BLOB = 4;
 
+    private static final int FILLS_CELLS = 1;
+    private static final int INTACT = 2;
+
     private static final int MIN_PART_BYTES = ActorId.BYTES + 5;
     private static final int MIN_CHANGE_BYTES = 8;
 
@@ -52,9 +55,13 @@ final class ChangeCodec {
                 write(out, change, words);
             }
         }
-        if (parts.stream().anyMatch(VersionPart::fillsCells)) {
-            out.field(Feature.WHOLE_ROWS, field -> parts.forEach(part -> field.bool(part.fillsCells())));
+        if (parts.stream().anyMatch(part -> flags(part) != 0)) {
+            out.field(Feature.WHOLE_ROWS, field -> parts.forEach(part -> field.u8(flags(part))));
         }
+    }
+
+    private static int flags(VersionPart part) {
+        return (part.fillsCells() ? FILLS_CELLS : 0) | (part.intact() ? INTACT : 0);
     }
 
     static List<VersionPart> read(ByteReader in) {
@@ -65,14 +72,14 @@ final class ChangeCodec {
         }
         int partCount = in.count(MIN_PART_BYTES);
         List<VersionPart> parts = new ArrayList<>(partCount);
-        ByteReader fillsCells = in.field(Feature.WHOLE_ROWS);
+        ByteReader flags = in.field(Feature.WHOLE_ROWS);
         for (int i = 0; i < partCount; i++) {
-            parts.add(readPart(in, words, fillsCells != null && fillsCells.bool()));
+            parts.add(readPart(in, words, flags == null ? 0 : flags.u8()));
         }
         return parts;
     }
 
-    private static VersionPart readPart(ByteReader in, List<String> words, boolean fillsCells) {
+    private static VersionPart readPart(ByteReader in, List<String> words, int flags) {
         ActorId actor = in.actor();
         long version = in.number();
         long fromSeq = in.number();
@@ -83,7 +90,8 @@ final class ChangeCodec {
         for (int i = 0; i < count; i++) {
             changes.add(readChange(in, words, actor, version));
         }
-        return new VersionPart(actor, version, fromSeq, toSeq, last, changes, fillsCells);
+        return new VersionPart(
+                actor, version, fromSeq, toSeq, last, changes, (flags & FILLS_CELLS) != 0, (flags & INTACT) != 0);
     }
 
     private static void write(ByteWriter out, Change change, Map<String, Integer> words) {

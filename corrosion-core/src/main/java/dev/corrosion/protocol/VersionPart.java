@@ -13,14 +13,22 @@ import java.util.List;
  * @param toSeq last covered sequence number
  * @param last whether this part ends the version
  * @param changes changes by sequence number; those overwritten by later versions are missing
- * @param fillsCells whether an update in a pushed version wrote a cell for the first time, as in a column that is
+ * @param fillsCells whether an update in a pushed or intact version wrote a cell for the first time, as in a column that is
  *     newer than its row. Such a change looks like one of an insert
+ * @param intact whether this part ends a fetched version that is known to have lost no change
  */
 public record VersionPart(
-        ActorId actor, long version, long fromSeq, long toSeq, boolean last, List<Change> changes, boolean fillsCells) {
+        ActorId actor,
+        long version,
+        long fromSeq,
+        long toSeq,
+        boolean last,
+        List<Change> changes,
+        boolean fillsCells,
+        boolean intact) {
 
     public VersionPart(ActorId actor, long version, long fromSeq, long toSeq, boolean last, List<Change> changes) {
-        this(actor, version, fromSeq, toSeq, last, changes, false);
+        this(actor, version, fromSeq, toSeq, last, changes, false, false);
     }
 
     public VersionPart {

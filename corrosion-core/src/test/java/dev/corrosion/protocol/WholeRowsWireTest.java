@@ -20,10 +20,10 @@ class WholeRowsWireTest {
     private static final IncompleteRow ROW =
             new IncompleteRow("größe", new RowKey(new byte[] {1, 9, 1}), 3, List.of("a", "b"));
 
-    private static Changes changes(boolean fillsCells) {
+    private static Changes changes(boolean flagged) {
         return new Changes(List.of(
-                new VersionPart(ACTOR, 1, 0, 0, true, List.of()),
-                new VersionPart(ACTOR, 2, 0, 0, true, List.of(), fillsCells)));
+                new VersionPart(ACTOR, 1, 0, 0, true, List.of(), false, flagged),
+                new VersionPart(ACTOR, 2, 0, 0, true, List.of(), flagged, false)));
     }
 
     @Test

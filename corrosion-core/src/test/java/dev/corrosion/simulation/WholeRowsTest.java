@@ -26,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What a reader sees while versions are missing (rules R5 and R6). The network withholds chosen versions from one
@@ -342,6 +344,50 @@ class WholeRowsTest {
 
         assertThat(count("lines")).isEqualTo(1);
         assertThat(status().counters().get(OUT_OF_ORDER)).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void streamOfLargeTransactionsIsShownWhileItLasts(int existing) {
+        start();
+        String rows =
+                "INSERT OR REPLACE INTO orders WITH RECURSIVE n(i) AS (SELECT %d * 20 UNION ALL SELECT i + 1 FROM n LIMIT %d) SELECT i, hex(zeroblob(%d)), '%s' FROM n";
+        write(writer, rows.formatted(0, existing * 800, 1, "OLD"));
+        run(1);
+        world.links.everywhere(link -> link.clogged(100));
+        for (int batch = 0; batch < 40; batch++) {
+            write(writer, rows.formatted(batch, 20, 2000, "NEW"));
+            world.run(Duration.ofMillis(20)); // less than a round trip
+        }
+
+        assertThat(count("orders WHERE state = 'NEW'")).isGreaterThan(400);
+        assertHealthy();
+    }
+
+    @Test
+    void largeTransactionWaitsForWhatOverwroteItsLastCell() {
+        startWriters();
+        write(writer, "INSERT INTO orders VALUES (1, hex(zeroblob(100000)), 'NEW')", order(2));
+        run(1);
+        withhold(other, pay(2));
+        other.crash(1);
+        startReader();
+        run(2);
+
+        withheld.clear();
+        awaitRows("orders", 2, 5);
+    }
+
+    @Test
+    void largeUpdateWaitsForTheInsertOfAnotherNode() {
+        start();
+        withhold(other, order(1));
+        write(writer, pay(1), "INSERT INTO lines VALUES (1, hex(zeroblob(100000)))", order(2));
+        run(2);
+
+        withheld.clear();
+        awaitRows("orders", 2, 5);
+        assertHealthy();
     }
 
     /** Leaves the reader alone with the update of order 1, whose insert is lost, and with order 2. */

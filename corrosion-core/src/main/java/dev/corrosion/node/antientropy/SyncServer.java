@@ -140,7 +140,7 @@ public final class SyncServer implements AutoCloseable {
         } else if (question instanceof RowsIncomplete rows) {
             answer(peer, () -> RowConfirmation.answer(context, rows, !holdBack.hasSkipped()), responder);
         } else if (question instanceof SyncFetch fetch) {
-            fetch(peer.actorId(), fetch, responder);
+            fetch(peer, fetch, responder);
         } else if (question instanceof SnapshotRequest request) {
             admit(
                     peer.actorId(),
@@ -203,7 +203,7 @@ public final class SyncServer implements AutoCloseable {
         responder.fail();
     }
 
-    private void fetch(ActorId peer, SyncFetch fetch, ExchangeResponder responder) {
+    private void fetch(Peer peer, SyncFetch fetch, ExchangeResponder responder) {
         HorizonFingerprint horizon = tombstones.known();
         if (!fetch.horizon().equals(horizon.fingerprint())) {
             responder.fail(); // the horizon has moved since the comparison and must be aligned first
@@ -211,13 +211,12 @@ public final class SyncServer implements AutoCloseable {
         }
         long content = contents.get();
         admit(
-                peer,
+                peer.actorId(),
                 () -> new VersionSource(
+                        peer.software(),
                         database,
                         new VersionReader(
-                                replica.tables(),
-                                held(fetch.wanted()),
-                                bandwidth.frameBytes(VersionReader.FRAME_BYTES)),
+                                replica, held(fetch.wanted()), bandwidth.frameBytes(VersionReader.FRAME_BYTES)),
                         horizon.horizon(),
                         tombstones::horizon,
                         () -> contents.get() == content && content % 2 == 0),

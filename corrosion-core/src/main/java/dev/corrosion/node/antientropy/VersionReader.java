@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.ChangeReader;
+import dev.corrosion.crdt.Replica;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.protocol.Changes;
@@ -34,6 +35,7 @@ final class VersionReader {
     private record Wanted(ActorId actor, VersionRange range) {}
 
     private final List<ReplicatedTable> tables;
+    private final Replica replica;
     private final int frameBytes;
     private final Deque<Wanted> ranges = new ArrayDeque<>();
 
@@ -44,15 +46,20 @@ final class VersionReader {
     private long seq;
     private long allBytes;
 
+    /** Changes read of the current version, and whether one of them fills a cell. */
+    private long count;
+
+    private boolean fillsCells;
+
     /**
      * Creates a reader.
      *
-     * @param tables replicated tables
      * @param frameBytes bytes of changes in one frame
      */
-    VersionReader(List<ReplicatedTable> tables, List<SyncFetch.Wanted> wanted, int frameBytes) {
+    VersionReader(Replica replica, List<SyncFetch.Wanted> wanted, int frameBytes) {
         this.frameBytes = frameBytes;
-        this.tables = tables;
+        this.replica = replica;
+        this.tables = replica.tables();
         for (SyncFetch.Wanted one : wanted) {
             one.versions().ranges().forEach(range -> ranges.add(new Wanted(one.actor(), range)));
         }
@@ -134,7 +141,12 @@ final class VersionReader {
         List<Change> changes = page.changes();
         // The rest of a version may be overwritten between two pages: then an empty part ends it.
         long toSeq = changes.isEmpty() ? seq : changes.get(changes.size() - 1).seq();
-        return new VersionPart(actor, version, seq, toSeq, page.last(), changes);
+        count = (seq == 0 ? 0 : count) + changes.size();
+        fillsCells = (seq > 0 && fillsCells) || page.fillsCells();
+        boolean intact = page.last()
+                && actor.equals(replica.actorId())
+                && replica.sizes().isIntact(version, count);
+        return new VersionPart(actor, version, seq, toSeq, page.last(), changes, intact && fillsCells, intact);
     }
 
     /** Skips versions of which nothing is left. Returns whether the position has moved. */

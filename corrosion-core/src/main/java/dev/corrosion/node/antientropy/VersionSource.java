@@ -1,8 +1,10 @@
 package dev.corrosion.node.antientropy;
 
+import dev.corrosion.feature.Software;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.node.runtime.StreamedResponse;
 import dev.corrosion.protocol.Message;
+import dev.corrosion.protocol.Wire;
 import dev.corrosion.store.Database;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -16,6 +18,7 @@ final class VersionSource implements StreamedResponse.Source {
     /** Limit of one response, so that the peer has to queue again and others get their turn. */
     static final long MAX_CHANGES_BYTES = 8L << 20;
 
+    private final Software receiver;
     private final Database database;
     private final VersionReader reader;
     private final Horizon horizon;
@@ -30,16 +33,23 @@ final class VersionSource implements StreamedResponse.Source {
      * @param sameContent whether the reader's tables are still those of the database
      */
     VersionSource(
+            Software receiver,
             Database database,
             VersionReader reader,
             Horizon horizon,
             Supplier<Horizon> horizonNow,
             BooleanSupplier sameContent) {
+        this.receiver = receiver;
         this.database = database;
         this.reader = reader;
         this.horizon = horizon;
         this.horizonNow = horizonNow;
         this.sameContent = sameContent;
+    }
+
+    @Override
+    public byte[] encode(Message message) {
+        return Wire.encode(message, receiver);
     }
 
     @Override

@@ -38,6 +38,10 @@ final class ApplyTransaction implements HoldBackQueue.Target {
     /** Commit time of a version in milliseconds since 1970, by the clock of its author. */
     record Authored(long millis, Timing path) {}
 
+    private interface PartConsumer {
+        void accept(VersionPart part) throws SQLException;
+    }
+
     private interface Step {
         void run() throws SQLException;
     }
@@ -88,7 +92,28 @@ final class ApplyTransaction implements HoldBackQueue.Target {
 
     @Override
     public boolean lacksInsert(PendingVersion version) throws SQLException {
-        return version.part != null && incomplete.lacksInsert(version.part.changes(), version.evidence());
+        VersionPart part = version.part;
+        if (part == null || part.isWhole()) {
+            return part != null && incomplete.lacksInsert(part.changes(), version.evidence());
+        }
+        if (!version.lackedInsert) {
+            forEachPart(
+                    part,
+                    stored -> version.lackedInsert |= incomplete.lacksInsert(stored.changes(), version.evidence()));
+        }
+        return version.lackedInsert;
+    }
+
+    private void forEachPart(VersionPart last, PartConsumer consumer) throws SQLException {
+        if (last.isWhole()) {
+            consumer.accept(last);
+            return;
+        }
+        PartialVersions.read(connection, last.actor(), last.version(), bytes -> {
+            for (VersionPart stored : ((Changes) Wire.decode(bytes)).parts()) {
+                consumer.accept(stored);
+            }
+        });
     }
 
     @Override
@@ -123,17 +148,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
         if (!part.isWhole() && !PartialVersions.isWhole(connection, part.actor(), part.version())) {
             return false; // another copy of it was rejected
         }
-        MergeException failure = attempt(() -> {
-            if (part.isWhole()) {
-                mergePart(part, evidence);
-            } else {
-                PartialVersions.read(connection, part.actor(), part.version(), bytes -> {
-                    for (VersionPart stored : ((Changes) Wire.decode(bytes)).parts()) {
-                        mergePart(stored, evidence);
-                    }
-                });
-            }
-        });
+        MergeException failure = attempt(() -> forEachPart(part, each -> mergePart(each, evidence)));
         if (failure != null) {
             // Its parts go, since the next request may find the offending cell overwritten.
             PartialVersions.remove(connection, part.actor(), part.version(), part.version());

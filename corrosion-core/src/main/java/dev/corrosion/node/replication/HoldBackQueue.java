@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A pushed version is as its author wrote it. It waits for the earlier versions of that author, and for the
- *       inserts of the rows that it updates.
- *   <li>A fetched version may have lost cells to any other version of the peer (rule R3). So a fetch waits for
+ *       inserts of the rows that it updates. A fetched version that is known to be intact counts as pushed.
+ *   <li>Another one may have lost cells to any other version of the peer (rule R3). So a fetch waits for
  *       everything that the peer had at its end, and all of that is applied together.
  * </ul>
  *
@@ -139,7 +139,7 @@ final class HoldBackQueue {
 
     void add(PendingVersion version) {
         ReceivedVersions received = version.received;
-        (received.fetched() ? fetch(received.task(), received.from()).versions : pushed).add(version);
+        (version.isIntact() ? pushed : fetch(received.task(), received.from()).versions).add(version);
     }
 
     private Fetch fetch(long task, ActorId peer) {
@@ -194,6 +194,9 @@ final class HoldBackQueue {
     /** Drops all fetched versions. */
     void dropFetched() {
         List.copyOf(fetches.keySet()).forEach(this::failed);
+        pushed.removeAll(pushed.all().stream()
+                .filter(version -> version.received.fetched())
+                .toList());
     }
 
     /** Drops all versions. */

@@ -212,8 +212,8 @@ public final class LocalWriter {
                 return null;
             }
             long toSeq = page.changes().get(page.changes().size() - 1).seq();
-            VersionPart part =
-                    new VersionPart(replica.actorId(), version, 0, toSeq, true, page.changes(), page.fillsCells());
+            VersionPart part = new VersionPart(
+                    replica.actorId(), version, 0, toSeq, true, page.changes(), page.fillsCells(), false);
             // A single change may be larger than the requested page.
             return part.estimatedBytes() > Broadcast.MAX_FRAME_BYTES + PART_OVERHEAD ? null : part;
         }

@@ -16,6 +16,11 @@ final class PendingVersion {
     /** Tables of the service catalogue, whose changes must not wait for long. */
     private static final Set<String> CATALOGUE = Set.of("services", "checks", "machines");
 
+    private static final long CHANGE_BYTES = 100;
+
+    /** One version alone does not fill the queue, however large it is. */
+    private static final long MAX_COUNTED_CHANGES = HoldBackQueue.MAX_BYTES / 4 / CHANGE_BYTES;
+
     final ActorId actor;
     final VersionRange range;
 
@@ -28,7 +33,11 @@ final class PendingVersion {
     /** Time of its arrival, by the clock of {@link HoldBackQueue}. */
     final long since;
 
+    /** Estimated size, including parts on disk, since they make the transaction longer that applies them. */
     final long bytes;
+
+    /** Whether its parts on disk were found to update a missing row. They are not read again to ask that. */
+    boolean lackedInsert;
 
     PendingVersion(ReceivedVersions received, VersionPart part, long since) {
         this(
@@ -50,7 +59,13 @@ final class PendingVersion {
         this.range = range;
         this.part = part;
         this.since = since;
-        this.bytes = ApplyQueue.bytes(received.message());
+        long stored = part == null ? 0 : Math.min(part.fromSeq(), MAX_COUNTED_CHANGES) * CHANGE_BYTES;
+        this.bytes = ApplyQueue.bytes(received.message()) + stored;
+    }
+
+    /** Returns whether it is known to be as its author wrote it. */
+    boolean isIntact() {
+        return !received.fetched() || (part != null && part.intact());
     }
 
     boolean changesCatalogue() {
@@ -59,7 +74,7 @@ final class PendingVersion {
 
     /** Returns what this version alone says about its rows. */
     IncompleteRows.Evidence evidence() {
-        if (received.fetched()) {
+        if (!isIntact()) {
             return received.confirmable() ? IncompleteRows.Evidence.NONE : IncompleteRows.Evidence.WHOLE;
         }
         return part != null && part.fillsCells() ? IncompleteRows.Evidence.NONE : IncompleteRows.Evidence.ORIGINAL;

@@ -3,6 +3,7 @@ package dev.corrosion.node.replication;
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.ledger.VersionRange;
+import dev.corrosion.protocol.Changes;
 import dev.corrosion.sync.VersionSets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,9 +16,16 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** A set of pending versions, by actor and version and in order of arrival. Not thread-safe. */
 final class PendingVersions {
+
+    private record Sender(ActorId peer, long task) {
+        static Sender of(PendingVersion version) {
+            return new Sender(version.received.from(), version.received.task());
+        }
+    }
 
     private final Map<ActorId, NavigableMap<Long, PendingVersion>> byActor = new LinkedHashMap<>();
     private final Map<ActorId, RangeSet> versions = new TreeMap<>();
@@ -25,7 +33,7 @@ final class PendingVersions {
     private final Set<PendingVersion> catalogue = new LinkedHashSet<>();
 
     /** One message of each sender. All that a peer has pushed, or has sent in one fetch, is admitted alike. */
-    private final Map<ActorId, ReceivedVersions> senders = new HashMap<>();
+    private final Map<Sender, ReceivedVersions> senders = new HashMap<>();
 
     private long bytes;
 
@@ -39,7 +47,7 @@ final class PendingVersions {
                 version.actor,
                 versions.getOrDefault(version.actor, RangeSet.EMPTY).plus(version.range.first(), version.range.last()));
         arrived.add(version);
-        senders.put(version.received.from(), version.received);
+        senders.computeIfAbsent(Sender.of(version), sender -> version.received.with(new Changes(List.of())));
         if (version.changesCatalogue()) {
             catalogue.add(version);
         }
@@ -64,6 +72,8 @@ final class PendingVersions {
         ranges.forEach((actor, removed) -> VersionSets.subtract(versions, Map.of(actor, RangeSet.of(removed))));
         if (arrived.isEmpty()) {
             senders.clear();
+        } else if (senders.size() > 2 * arrived.size()) {
+            senders.keySet().retainAll(arrived.stream().map(Sender::of).collect(Collectors.toSet()));
         }
     }
 
@@ -71,7 +81,7 @@ final class PendingVersions {
     List<PendingVersion> notAdmitted(Predicate<ReceivedVersions> admitted) {
         return senders.values().removeIf(admitted.negate())
                 ? arrived.stream()
-                        .filter(version -> !senders.containsKey(version.received.from()))
+                        .filter(version -> !senders.containsKey(Sender.of(version)))
                         .toList()
                 : List.of();
     }

@@ -43,6 +43,10 @@ public final class StreamedResponse {
         /** Returns the messages of the next frame, or null at the end. An exception aborts the response. */
         @Nullable List<Message> next();
 
+        default byte[] encode(Message message) {
+            return Wire.encode(message);
+        }
+
         /** Called once, when the response has ended. */
         @Override
         default void close() {}
@@ -118,7 +122,7 @@ public final class StreamedResponse {
     }
 
     private void send(List<Message> messages) {
-        List<byte[]> encoded = messages.stream().map(Wire::encode).toList();
+        List<byte[]> encoded = messages.stream().map(source::encode).toList();
         long bytes = encoded.stream().mapToLong(frame -> frame.length).sum();
         Duration wait = pace.toSend(bytes, loop.now());
         if (wait.isZero()) {
