@@ -8,12 +8,14 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the surviving changes of versions with the current values of the tables. Works on any connection, one thread at
- * a time; each call must see a single snapshot.
+ * a time; all calls must see the same snapshot.
  */
 public final class ChangeReader implements AutoCloseable {
 
@@ -21,6 +23,12 @@ public final class ChangeReader implements AutoCloseable {
     private final List<TableChanges> tables = new ArrayList<>();
     private final UnknownTableRecords unexplained;
     private final boolean parked;
+
+    /** An actor has no record in a clock from one version until before another. */
+    private record Skip(long actor, long from, long next) {}
+
+    /** Last search in each clock, so that a version costs no query in the tables that it does not touch. */
+    private final Map<String, Skip> skips = new HashMap<>();
 
     /** Two cursors and two searches per table; the rest are a few common ones and the probes for unknown tables. */
     private static final int STATEMENTS_PER_TABLE = 8;
@@ -62,8 +70,16 @@ public final class ChangeReader implements AutoCloseable {
             return new ChangePage(List.of(), true, true);
         }
         boolean complete = unexplained.isNothingOf(actor, version);
-        try (VersionCursor cursor =
-                new VersionCursor(tables, parked ? statements : null, site, actor, version, fromSeq)) {
+        boolean stored = parked && nextSurviving(DeferredChanges.TABLE, actor, version, version) != 0;
+        List<TableChanges> touched = new ArrayList<>();
+        for (TableChanges table : tables) {
+            if (nextSurviving(table.clock().rows(), actor, version, version) != 0
+                    || nextSurviving(table.clock().cells(), actor, version, version) != 0) {
+                touched.add(table);
+            }
+        }
+        try (VersionCursor cursor = new VersionCursor(
+                stored ? tables : touched, stored ? statements : null, site, actor, version, fromSeq)) {
             return page(cursor, maxBytes, complete);
         }
     }
@@ -109,13 +125,18 @@ public final class ChangeReader implements AutoCloseable {
     }
 
     private long nextSurviving(String clock, long actor, long from, long to) throws SQLException {
-        PreparedStatement select = statements.get(nextSurvivingSql(clock));
-        select.setLong(1, actor);
-        select.setLong(2, from);
-        select.setLong(3, to);
-        try (ResultSet row = select.executeQuery()) {
-            return row.next() ? row.getLong(1) : 0;
+        Skip skip = skips.get(clock);
+        if (skip == null || skip.actor() != actor || from < skip.from() || from > skip.next()) {
+            PreparedStatement select = statements.get(nextSurvivingSql(clock));
+            select.setLong(1, actor);
+            select.setLong(2, from);
+            select.setLong(3, Long.MAX_VALUE);
+            try (ResultSet row = select.executeQuery()) {
+                skip = new Skip(actor, from, row.next() ? row.getLong(1) : Long.MAX_VALUE);
+            }
+            skips.put(clock, skip);
         }
+        return skip.next() <= to && skip.next() != Long.MAX_VALUE ? skip.next() : 0;
     }
 
     /** A single index lookup, however many versions without a record lie in between. */

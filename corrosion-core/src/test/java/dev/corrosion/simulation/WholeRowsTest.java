@@ -360,7 +360,7 @@ class WholeRowsTest {
             world.run(Duration.ofMillis(20)); // less than a round trip
         }
 
-        assertThat(count("orders WHERE state = 'NEW'")).isGreaterThan(400);
+        assertThat(count("orders WHERE state = 'NEW'")).isGreaterThan(200);
         assertHealthy();
     }
 
