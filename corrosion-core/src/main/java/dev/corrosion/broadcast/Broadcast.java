@@ -122,6 +122,9 @@ public final class Broadcast {
             topology = changed.topology();
             region = changed.region();
             ownTargets = null;
+        } else if (event instanceof BroadcastEvent.ContentReplaced) {
+            recent.clear();
+            outbox.clear();
         } else if (event instanceof BroadcastEvent.Shed shed) {
             outbox.shed(shed.to(), recent.newest(MAX_PERHAPS_MISSED), now);
         }

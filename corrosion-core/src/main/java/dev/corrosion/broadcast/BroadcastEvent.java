@@ -28,6 +28,9 @@ public sealed interface BroadcastEvent {
     /** The transport dropped a frame to this peer. */
     record Shed(InetSocketAddress to) implements BroadcastEvent {}
 
+    /** A snapshot has replaced the database, so remembered changes may belong to rows that it no longer has. */
+    record ContentReplaced() implements BroadcastEvent {}
+
     /** The timer has fired. */
     record Tick() implements BroadcastEvent {}
 

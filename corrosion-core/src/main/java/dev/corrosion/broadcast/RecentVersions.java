@@ -46,6 +46,13 @@ final class RecentVersions {
         return true;
     }
 
+    void clear() {
+        items.clear();
+        order.clear();
+        kept.clear();
+        keptBytes = 0;
+    }
+
     boolean contains(VersionId id) {
         return items.containsKey(id);
     }

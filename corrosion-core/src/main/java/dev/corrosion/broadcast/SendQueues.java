@@ -119,6 +119,17 @@ final class SendQueues {
         wake = Math.min(wake, peer.restUntil);
     }
 
+    /** Leaves all waiting versions to anti-entropy. */
+    void clear() {
+        for (Peer peer : peers.values()) {
+            peer.own.clear();
+            peer.relayed.clear();
+            peer.dropped.clear();
+            peer.bytes = 0;
+        }
+        queuedBytes = 0;
+    }
+
     /** Returns whether anything was added since the last flush. */
     boolean isTouched() {
         return touched;

@@ -66,6 +66,18 @@ class BroadcastTest {
     }
 
     @Test
+    void sendsNoChangesFromBeforeSnapshot() {
+        view(SMALL);
+        broadcast.on(new Committed(part(SELF, 1, 10)), now);
+
+        broadcast.on(new BroadcastEvent.ContentReplaced(), now);
+        broadcast.on(received(1, new Want(List.of(new VersionId(actor(SELF), 1)))), now);
+
+        assertThat(sends(new Flush())).isEmpty();
+        assertThat(broadcast.queuedBytes()).isZero();
+    }
+
+    @Test
     void batchesWaitingCommitsUpToFrameLimit() {
         view(SMALL);
         List<VersionPart> parts = IntStream.rangeClosed(1, 10)

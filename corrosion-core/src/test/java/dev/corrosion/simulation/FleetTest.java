@@ -22,6 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(LogsDisabled.class)
 class FleetTest {
 
+    /** Seeds that have found a fault. */
+    private static final long[] FAILED = {34, 56, 295};
+
     private final Path directory;
 
     FleetTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
@@ -33,7 +36,10 @@ class FleetTest {
     }
 
     static LongStream manySeeds() {
-        return Seeds.few("simulation", LongStream.rangeClosed(4, 35).toArray());
+        return Seeds.few(
+                "simulation",
+                LongStream.concat(LongStream.rangeClosed(4, 30), LongStream.of(FAILED))
+                        .toArray());
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -3,6 +3,7 @@ package dev.corrosion.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -134,6 +135,31 @@ class LongAbsenceTest {
 
         cluster.assertEverywhere("SELECT k, v, w FROM t", "[kept, null, 1]", "[new, 2, 3]");
         cluster.assertEverywhere("SELECT k, v FROM added", "[new, 4]");
+    }
+
+    /** Broadcasts carry a version as it was written: through the relays of a large cluster, or late from a slow disk. */
+    @ParameterizedTest
+    @CsvSource({"20, 2", "3, 3000"})
+    void broadcastsOfReturningNodeBringNoRowBack(int nodes, int flushMillis) {
+        World world = cluster.world;
+        while (world.machines.size() < nodes) {
+            world.add();
+        }
+        cluster.start(ONE, world.machines.toArray(Machine[]::new));
+        cluster.write(cluster.a, "INSERT INTO t (k) VALUES ('early')", "DELETE FROM t");
+        cluster.passRetention();
+        cutOffAndDelete();
+        cluster.passRetention();
+        away.flushTime = Duration.ofMillis(flushMillis);
+
+        world.links.heal();
+        for (int i = 0; i < 200; i++) {
+            world.write(away, "UPDATE t SET v = " + i + " WHERE k = 'gone'");
+            world.run(Duration.ofMillis(200));
+        }
+        cluster.healAndAgree();
+
+        cluster.assertEverywhere("SELECT k FROM t", "[kept]");
     }
 
     private void startAll(String schema) {

@@ -53,7 +53,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
     public void replaced(Connection connection, LocalChangesTransfer.Result result) throws SQLException {
         tombstones.replaced(connection);
         tables.stored(ClusterTables.read(connection));
-        replication.applier().contentReplaced();
+        replication.contentReplaced();
         context.loop().execute(() -> replication.queue().submit(new ApplyEvent.Tick()));
         context.counters().rowsLeftOut.add(result.leftOut());
         subscriptions.replaced(

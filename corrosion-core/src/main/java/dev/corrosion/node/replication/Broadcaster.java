@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,7 @@ public final class Broadcaster {
     private final MemberView members;
     private final Broadcast broadcast;
     private final WriteGuard guard;
+    private final Predicate<ReceivedVersions> mergeable;
     private final Consumer<ActorId> lacking;
     private final RateLimitedLog warnings;
     private Topology topology;
@@ -78,6 +80,7 @@ public final class Broadcaster {
             BroadcastOptions options,
             ApplyQueue queue,
             WriteGuard guard,
+            Predicate<ReceivedVersions> mergeable,
             Consumer<ActorId> lacking) {
         this.self = context.self();
         this.loop = context.loop();
@@ -86,6 +89,7 @@ public final class Broadcaster {
         this.counters = context.counters();
         this.members = members;
         this.guard = guard;
+        this.mergeable = mergeable;
         this.lacking = lacking;
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
         this.topology = Topology.empty(options);
@@ -147,12 +151,34 @@ public final class Broadcaster {
         }
         long refused = broadcast.refused();
         applying = CompletableFuture.completedFuture(null);
-        handle(new BroadcastEvent.Received(from.actorId(), from.address(), admitted));
+        for (Message safe : forwardable(from, admitted)) {
+            handle(new BroadcastEvent.Received(from.actorId(), from.address(), safe));
+        }
         applying.whenComplete((done, failure) -> room.complete(null));
         if (broadcast.refused() > refused) {
             counters.messagesRejected.add(broadcast.refused() - refused);
             warnings.warn("Dropped versions from {}: they are incomplete, or were written by this node", from);
         }
+    }
+
+    /**
+     * Replaces versions that this node will not merge (G3) by their heads. Their sender may have missed deletions, and
+     * other nodes would accept its changes from this one.
+     */
+    private List<Message> forwardable(Peer from, Message message) {
+        if (!(message instanceof Changes changes)
+                || mergeable.test(new ReceivedVersions(from.actorId(), message, null))) {
+            return List.of(message);
+        }
+        return changes.parts().stream()
+                .<Message>map(part ->
+                        part.isWhole() ? new VersionHead(part.actor(), part.version()) : new Changes(List.of(part)))
+                .toList();
+    }
+
+    /** Forgets the changes that were written or received before a snapshot. Any thread. */
+    void contentReplaced() {
+        loop.execute(() -> handle(new BroadcastEvent.ContentReplaced()));
     }
 
     /** Removes versions that the peer may not deliver, and requests them from their authors. */

@@ -10,6 +10,7 @@ import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.store.PreparedStatements;
 import dev.corrosion.subscription.Commit;
 import dev.corrosion.subscription.Subscriptions;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,9 @@ public final class Replication {
     private final LocalWriter writer;
     private @Nullable MissingVersionListener antiEntropy;
 
+    /** Last local version before the latest snapshot, which may have left out some of their changes. */
+    private long replacedAfter;
+
     /** @param admitted whether received versions may be merged; others are requested again */
     public Replication(
             NodeContext context,
@@ -73,8 +77,9 @@ public final class Replication {
                 applier,
                 context.loop(),
                 new UrgentChanges(context.ledger()::isAwaited, subscriptions::observes));
-        this.broadcaster = new Broadcaster(context, members, bandwidth.pushed(), queue, guard, peer -> antiEntropy()
-                .versionsMissing(peer));
+        this.broadcaster =
+                new Broadcaster(context, members, bandwidth.pushed(), queue, guard, admitted, peer -> antiEntropy()
+                        .versionsMissing(peer));
         this.acknowledgements = new Acknowledgements(context, members, this::applyGathered);
         this.writer = new LocalWriter(context, guard, new WriterListener(), this::applyGathered);
     }
@@ -111,8 +116,19 @@ public final class Replication {
         context.database().whenDurable(() -> {
             context.replica().announced(version);
             context.ledger().ownCommitted(version);
-            broadcaster.committed(version, part);
+            broadcast(version, part);
         });
+    }
+
+    private synchronized void broadcast(long version, @Nullable VersionPart part) {
+        broadcaster.committed(version, version > replacedAfter ? part : null);
+    }
+
+    /** Drops what was kept of the content that a snapshot has replaced. On the writer thread. */
+    public synchronized void contentReplaced() throws SQLException {
+        replacedAfter = context.replica().version();
+        applier.contentReplaced();
+        broadcaster.contentReplaced();
     }
 
     public Applier applier() {
