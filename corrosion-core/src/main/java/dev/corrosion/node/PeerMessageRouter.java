@@ -96,6 +96,7 @@ final class PeerMessageRouter implements TransportListener {
     @Override
     public void onLinked(Peer peer, InetSocketAddress at) {
         parts.membership().connectivity().linked(peer, at);
+        parts.antiEntropy().linked(peer.actorId());
     }
 
     @Override

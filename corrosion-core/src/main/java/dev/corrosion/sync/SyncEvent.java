@@ -14,6 +14,9 @@ public sealed interface SyncEvent {
     /** A member has appeared or restarted. */
     record PeerUp(ActorId peer, InetSocketAddress address) implements SyncEvent {}
 
+    /** A link to a peer has been opened, so a request that failed with the last one may succeed now. */
+    record Linked(ActorId peer) implements SyncEvent {}
+
     /** A member is gone. */
     record PeerGone(ActorId peer) implements SyncEvent {}
 

@@ -63,6 +63,11 @@ public final class SyncScheduler {
                 peer.wanted = true;
                 peer.lacking = true;
             }
+        } else if (event instanceof SyncEvent.Linked linked) {
+            SyncPeer peer = peers.get(linked.peer());
+            if (peer != null && peer.failures <= MAX_REST_DOUBLINGS) {
+                peer.restUntil = now;
+            }
         } else if (event instanceof SyncEvent.CopyBegun) {
             peers.values().forEach(peer -> stopFetching(peer, effects));
         } else if (event instanceof SyncEvent.Tick) {

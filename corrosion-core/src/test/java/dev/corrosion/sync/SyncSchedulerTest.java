@@ -78,6 +78,17 @@ class SyncSchedulerTest {
     }
 
     @Test
+    void newLinkEndsTheRestUnlessRequestsKeepFailing() {
+        List<SyncEffect> effects = up(1);
+        for (int failures = 0; failures < 4; failures++) {
+            assertThat(on(new SyncEvent.Failed(((Compare) effects.get(0)).task(), actor(1))))
+                    .isEmpty();
+            effects = on(new SyncEvent.Linked(actor(1)));
+        }
+        assertThat(effects).isEmpty();
+    }
+
+    @Test
     void splitsMissingVersionsAmongPeers() {
         up(1);
         up(2);

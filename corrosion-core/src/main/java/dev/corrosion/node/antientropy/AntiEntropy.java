@@ -125,6 +125,11 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
                 context.replica().tables().stream().map(ReplicatedTable::name).toList());
     }
 
+    /** Records that a link to a peer has been opened. Any thread. */
+    public void linked(ActorId peer) {
+        client.linked(peer);
+    }
+
     public SyncServer server() {
         return server;
     }

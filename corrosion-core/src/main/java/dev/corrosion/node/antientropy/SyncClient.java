@@ -148,6 +148,11 @@ public final class SyncClient {
         loop.execute(() -> gaps.noted(actor, peer));
     }
 
+    /** Records that a link to a peer has been opened. Any thread. */
+    void linked(ActorId peer) {
+        loop.execute(() -> handle(new SyncEvent.Linked(peer)));
+    }
+
     /** Handles a membership change. On the event loop. */
     public void memberChanged(@Nullable MemberRecord before, MemberRecord after) {
         if (!after.isPresent()) {
