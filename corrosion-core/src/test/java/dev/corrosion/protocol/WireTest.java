@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.IncompleteRow;
 import dev.corrosion.crdt.KeyRange;
 import dev.corrosion.crdt.RowDigest;
 import dev.corrosion.crdt.RowKey;
@@ -79,6 +80,8 @@ class WireTest {
                                         List.of(new TableShape.Column("id", "TEXT", 1, "''", "", "STRICT")),
                                         true),
                                 5))),
+                new RowsIncomplete(List.of(new IncompleteRow("größe", KEY, 3, List.of("a", "b")))),
+                new RowsConfirmed(List.of(true, false)),
                 new SyncBuckets(List.of(1L, -1L, 0L, Long.MAX_VALUE), new Fingerprint(3, 4)),
                 SyncRequest.ofAll(HOLDS, new Horizon(Map.of(A, 7L), Map.of("todo", 4L))),
                 new SyncRequest(8, Set.of(0, 9, 255), -5, HOLDS, new Fingerprint(5, 6), null),

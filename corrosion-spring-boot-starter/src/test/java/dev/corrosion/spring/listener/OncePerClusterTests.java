@@ -86,6 +86,7 @@ class OncePerClusterTests {
                 await().until(() -> node.query(Statement.of("SELECT node FROM corrosion_listeners"))
                                 .size()
                         == 2);
+                await().until(() -> !node.query(RUNS).isEmpty());
                 long begin = node.query(RUNS).get(0).getLong("run");
                 int before = first.runs() + second.runs();
                 await().until(() -> first.runs() + second.runs() >= before + 3);
