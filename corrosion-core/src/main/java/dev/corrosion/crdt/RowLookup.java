@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -70,6 +71,38 @@ public final class RowLookup implements AutoCloseable {
         }
         life = withParked(table, pk, life);
         return new Found(life.cl, life.creation, life.writers, life.values);
+    }
+
+    /**
+     * Makes the stamp of a row in its first life name its insert again, if a merge has brought only what overwrote that. The
+     * cells get records of their own, as after local updates, so the changes that are read stay the same.
+     */
+    public void restoreCreation(String table, byte[] pk, Origin creation) throws SQLException {
+        List<@Nullable Object> key = PackedKey.unpack(pk);
+        Optional<ReplicatedTable> known = ReplicatedTable.find(tables, table);
+        if (known.isEmpty() || known.get().key().size() != key.size()) {
+            return;
+        }
+        ClockTables clock = new ClockTables(known.get());
+        String where = " WHERE " + clock.isKey("r.") + " AND r.cl = 1 AND r.n > 0 AND r.cv > 1";
+        bound(
+                        "INSERT OR IGNORE INTO " + clock.cells() + " (" + clock.keys() + ", " + ClockTables.CELL_COLUMNS
+                                + ") SELECT " + clock.keys("r.")
+                                + ", c.id, r.cv, r.actor, r.version, r.seq + c.id, r.ts FROM " + clock.rows()
+                                + " r JOIN __corrosion_column c ON c.tbl = "
+                                + known.get().id()
+                                + " AND c.id < r.n AND c.name IS NOT NULL" + where,
+                        key)
+                .executeUpdate();
+        List<@Nullable Object> parameters = new ArrayList<>();
+        parameters.add(creation.version());
+        parameters.add(creation.actor().bytes());
+        parameters.addAll(key);
+        bound(
+                        "UPDATE " + clock.rows() + " AS r SET cv = 1, version = ?,"
+                                + " actor = (SELECT a.id FROM __corrosion_actor a WHERE a.actor = ?)" + where,
+                        parameters)
+                .executeUpdate();
     }
 
     /** Returns the numbers of the columns that have a record. */
@@ -156,11 +189,15 @@ public final class RowLookup implements AutoCloseable {
     }
 
     private ResultSet query(String sql, List<@Nullable Object> parameters) throws SQLException {
-        PreparedStatement select = statements.get(sql);
+        return bound(sql, parameters).executeQuery();
+    }
+
+    private PreparedStatement bound(String sql, List<@Nullable Object> parameters) throws SQLException {
+        PreparedStatement statement = statements.get(sql);
         for (int i = 0; i < parameters.size(); i++) {
-            SqlValues.bind(select, i + 1, parameters.get(i));
+            SqlValues.bind(statement, i + 1, parameters.get(i));
         }
-        return select.executeQuery();
+        return statement;
     }
 
     @Override

@@ -137,6 +137,24 @@ class LongAbsenceTest {
         cluster.assertEverywhere("SELECT k, v FROM added", "[new, 4]");
     }
 
+    @Test
+    void newRowSurvivesTwoSnapshotsBeforeItIsSent() {
+        startAll(ONE + "CREATE TABLE other (k TEXT PRIMARY KEY, v);");
+        cutOffAndDelete();
+        cluster.write(away, "INSERT INTO other VALUES ('new', 1)", "UPDATE other SET v = 2");
+        cluster.passRetention();
+        cluster.world.links.heal();
+        assertThat(cluster.world.runUntil(
+                        () -> away.process().node().query("SELECT k FROM t").size() == 1, Scenario.CONVERGENCE))
+                .isTrue();
+        cluster.world.cutOff(away);
+        cluster.write(cluster.a, "INSERT INTO other VALUES ('brief', 1)", "DELETE FROM other");
+
+        comeBack();
+
+        cluster.assertEverywhere("SELECT k, v FROM other", "[new, 2]");
+    }
+
     /** Broadcasts carry a version as it was written: through the relays of a large cluster, or late from a slow disk. */
     @ParameterizedTest
     @CsvSource({"20, 2", "3, 3000"})

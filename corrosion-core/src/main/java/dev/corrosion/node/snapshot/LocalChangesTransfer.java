@@ -20,6 +20,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,9 @@ public final class LocalChangesTransfer {
 
     /** Rows with own changes that the snapshot does not know, and whose tombstones it may have collected. */
     private final Set<Row> unknown = new LinkedHashSet<>();
+
+    /** Rows without a sentinel whose own updates were merged into the snapshot. */
+    private final Set<Row> updated = new LinkedHashSet<>();
 
     private long leftOut;
 
@@ -93,6 +97,7 @@ public final class LocalChangesTransfer {
                 }
             }
         }
+        keepCreations(connection);
         update.store(connection);
         update.publish();
     }
@@ -109,6 +114,7 @@ public final class LocalChangesTransfer {
                 eachVersion(self, range, changes -> merge(connection, admissible(changes, there)));
             }
         }
+        keepCreations(connection);
         long version = ownHead + 1;
         long seq = 0;
         try (RowLookup here = new RowLookup(live, tables)) {
@@ -170,6 +176,9 @@ public final class LocalChangesTransfer {
         if (changes.isEmpty()) {
             return true;
         }
+        changes.stream()
+                .filter(change -> change.site().equals(self) && change.cl() == 1 && change.colVersion() > 1)
+                .forEach(change -> updated.add(new Row(change.table(), PackedPk.of(change.pk()))));
         try {
             copy.replica().mergeVersions(connection, live, changes);
             return true;
@@ -199,6 +208,19 @@ public final class LocalChangesTransfer {
             }
         }
         return admissible;
+    }
+
+    /** Keeps new rows recognizable, since another snapshot may follow before any peer has them. */
+    private void keepCreations(Connection connection) throws SQLException {
+        try (RowLookup here = new RowLookup(live, tables);
+                RowLookup there = new RowLookup(connection, copy.replica().tables())) {
+            for (Row row : updated) {
+                RowLookup.Found found = here.find(row.table(), row.pk().bytes());
+                if (isNew(found)) {
+                    there.restoreCreation(row.table(), row.pk().bytes(), Objects.requireNonNull(found.creation()));
+                }
+            }
+        }
     }
 
     private long floor(Row row) {
