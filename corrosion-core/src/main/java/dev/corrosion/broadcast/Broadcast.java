@@ -125,6 +125,8 @@ public final class Broadcast {
         } else if (event instanceof BroadcastEvent.ContentReplaced) {
             recent.clear();
             outbox.clear();
+        } else if (event instanceof BroadcastEvent.HorizonMoved) {
+            recent.clear();
         } else if (event instanceof BroadcastEvent.Shed shed) {
             outbox.shed(shed.to(), recent.newest(MAX_PERHAPS_MISSED), now);
         }

@@ -31,6 +31,9 @@ public sealed interface BroadcastEvent {
     /** A snapshot has replaced the database, so remembered changes may belong to rows that it no longer has. */
     record ContentReplaced() implements BroadcastEvent {}
 
+    /** Tombstones were collected, so remembered changes would give a new node rows whose deletion it never gets. */
+    record HorizonMoved() implements BroadcastEvent {}
+
     /** The timer has fired. */
     record Tick() implements BroadcastEvent {}
 

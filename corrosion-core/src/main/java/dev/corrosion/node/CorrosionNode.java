@@ -170,7 +170,8 @@ final class CorrosionNode implements Corrosion {
                 subscriptions,
                 guard,
                 bandwidth,
-                received -> tombstones.admits(received.from(), received.horizon()));
+                received -> tombstones.admits(received.from(), received.horizon()),
+                tombstones::horizon);
         this.antiEntropy = new AntiEntropy(
                 context, membership, subscriptions, tombstones, replication, guard, bandwidth, policy, readers);
         this.verifier = new Verifier(context, readers, membership, tombstones, subscriptions, guard);

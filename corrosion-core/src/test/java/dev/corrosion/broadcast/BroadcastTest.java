@@ -78,6 +78,17 @@ class BroadcastTest {
     }
 
     @Test
+    void repeatsNoChangesFromBeforeCollection() {
+        view(SMALL);
+        assertThat(sends(new Committed(part(SELF, 1, 10)))).hasSize(1);
+
+        broadcast.on(new BroadcastEvent.HorizonMoved(), now);
+
+        assertThat(sends(received(1, new Want(List.of(new VersionId(actor(SELF), 1))))))
+                .isEmpty();
+    }
+
+    @Test
     void batchesWaitingCommitsUpToFrameLimit() {
         view(SMALL);
         List<VersionPart> parts = IntStream.rangeClosed(1, 10)

@@ -9,6 +9,7 @@ import dev.corrosion.broadcast.BroadcastOptions;
 import dev.corrosion.broadcast.BroadcastPeer;
 import dev.corrosion.broadcast.Topology;
 import dev.corrosion.feature.Payload;
+import dev.corrosion.ledger.Horizon;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
@@ -33,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,9 +59,11 @@ public final class Broadcaster {
     private final Broadcast broadcast;
     private final WriteGuard guard;
     private final Predicate<ReceivedVersions> mergeable;
+    private final Supplier<Horizon> horizons;
     private final Consumer<ActorId> lacking;
     private final RateLimitedLog warnings;
     private Topology topology;
+    private Horizon horizon = Horizon.NONE;
 
     /** Completes when there is room for further messages after the last delivery. */
     private CompletableFuture<Void> applying = CompletableFuture.completedFuture(null);
@@ -81,6 +85,7 @@ public final class Broadcaster {
             ApplyQueue queue,
             WriteGuard guard,
             Predicate<ReceivedVersions> mergeable,
+            Supplier<Horizon> horizons,
             Consumer<ActorId> lacking) {
         this.self = context.self();
         this.loop = context.loop();
@@ -90,6 +95,7 @@ public final class Broadcaster {
         this.members = members;
         this.guard = guard;
         this.mergeable = mergeable;
+        this.horizons = horizons;
         this.lacking = lacking;
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
         this.topology = Topology.empty(options);
@@ -225,6 +231,11 @@ public final class Broadcaster {
     }
 
     private void handle(BroadcastEvent event) {
+        Horizon before = horizon;
+        horizon = horizons.get();
+        if (!horizon.equals(before)) {
+            handle(new BroadcastEvent.HorizonMoved());
+        }
         for (BroadcastEffect effect : broadcast.on(event, loop.now())) {
             if (effect instanceof BroadcastEffect.Send send) {
                 Payload frame = Wire.payload(send.message());

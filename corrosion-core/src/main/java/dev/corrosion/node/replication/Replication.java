@@ -1,6 +1,7 @@
 package dev.corrosion.node.replication;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.node.runtime.Bandwidth;
 import dev.corrosion.node.runtime.MemberView;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +59,8 @@ public final class Replication {
             Subscriptions subscriptions,
             WriteGuard guard,
             Bandwidth bandwidth,
-            Predicate<ReceivedVersions> admitted) {
+            Predicate<ReceivedVersions> admitted,
+            Supplier<Horizon> horizons) {
         this.context = context;
         this.subscriptions = subscriptions;
         this.applier = new Applier(
@@ -77,8 +80,8 @@ public final class Replication {
                 applier,
                 context.loop(),
                 new UrgentChanges(context.ledger()::isAwaited, subscriptions::observes));
-        this.broadcaster =
-                new Broadcaster(context, members, bandwidth.pushed(), queue, guard, admitted, peer -> antiEntropy()
+        this.broadcaster = new Broadcaster(
+                context, members, bandwidth.pushed(), queue, guard, admitted, horizons, peer -> antiEntropy()
                         .versionsMissing(peer));
         this.acknowledgements = new Acknowledgements(context, members, this::applyGathered);
         this.writer = new LocalWriter(context, guard, new WriterListener(), this::applyGathered);
