@@ -67,6 +67,8 @@ final class Fleet {
                 .filter(status -> status.activity().sync().synced())
                 .map(NodeStatus::versions)
                 .toList();
+        // What the others have received counts as theirs only if no power failure can take it.
+        world.running().forEach(process -> process.database().flushNow());
         for (FleetHistory.Write write : history.writes()) {
             boolean authorHasIt = world.running().stream()
                     .anyMatch(process -> process.node().actorId().equals(write.actor()));

@@ -5,7 +5,6 @@ import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.simulation.FleetFindings.Check;
-import dev.corrosion.simulation.FleetHistory.Key;
 import dev.corrosion.simulation.FleetHistory.Write;
 import java.time.Duration;
 import java.util.HashMap;
@@ -77,7 +76,7 @@ final class FleetObservers implements Invariant {
         String reader = "a subscriber on " + process.machine();
         FleetView view = new FleetView(Set.of(table.name()), new LinkedHashMap<>());
         Consumer<Row> put = row -> {
-            Key key = new Key(table.name(), row.getLong("id"));
+            FleetHistory.Key key = new FleetHistory.Key(table.name(), row.getLong("id"));
             checkWhole(reader, key, row);
             view.rows().put(key, row);
         };
@@ -91,7 +90,7 @@ final class FleetObservers implements Invariant {
                             } else if (event instanceof SubscriptionEvent.RowChange change) {
                                 if (change.type() == SubscriptionEvent.Type.DELETE) {
                                     view.rows()
-                                            .remove(new Key(
+                                            .remove(new FleetHistory.Key(
                                                     table.name(), change.row().getLong("id")));
                                 } else {
                                     put.accept(change.row());
@@ -104,7 +103,7 @@ final class FleetObservers implements Invariant {
                         failure -> world.failed(process.machine(), failure));
     }
 
-    private void checkWhole(String reader, Key key, Row row) {
+    private void checkWhole(String reader, FleetHistory.Key key, Row row) {
         if (!history.isWhole(key.table(), row)) {
             fleet.findings.add(Check.WHOLE_ROWS, reader + " sees " + row + " in " + key.table());
         }

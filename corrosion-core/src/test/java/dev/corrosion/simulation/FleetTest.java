@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FleetTest {
 
     /** Seeds that have found a fault. */
-    private static final long[] FAILED = {34, 56, 295};
+    private static final long[] FAILED = {34, 56, 161, 295};
 
     private final Path directory;
 

@@ -6,7 +6,6 @@ import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import dev.corrosion.simulation.FleetFindings.Check;
 import dev.corrosion.simulation.FleetHistory.Effect;
-import dev.corrosion.simulation.FleetHistory.Key;
 import dev.corrosion.simulation.FleetHistory.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,11 +25,11 @@ final class FleetWorkload implements Invariant {
     /** Rows of a table from which an insert becomes a deletion, since all rows are read after each commit. */
     private static final int MAX_ROWS = 12;
 
-    private record Step(Kind kind, Key key, List<String> columns, String sql) {}
+    private record Step(Kind kind, FleetHistory.Key key, List<String> columns, String sql) {}
 
     private record Unflushed(NodeRun process, List<Step> steps) {}
 
-    private record Cell(ActorId writer, Key key, String column) {}
+    private record Cell(ActorId writer, FleetHistory.Key key, String column) {}
 
     private final Fleet fleet;
     private final World world;
@@ -102,7 +101,7 @@ final class FleetWorkload implements Invariant {
         if (rows.isEmpty() || (choice < 35 && rows.size() < MAX_ROWS)) {
             return insert(table, number);
         }
-        Key key = new Key(
+        FleetHistory.Key key = new FleetHistory.Key(
                 table.name(),
                 rows.get(random.nextInt(3) == 0 ? 0 : random.nextInt(rows.size()))
                         .getLong("id"));
@@ -117,7 +116,8 @@ final class FleetWorkload implements Invariant {
     }
 
     private Step insert(FleetTable table, long number) {
-        Key key = new Key(table.name(), table.equals(FleetTable.SLOTS) ? random.nextInt(SLOTS) : number);
+        FleetHistory.Key key =
+                new FleetHistory.Key(table.name(), table.equals(FleetTable.SLOTS) ? random.nextInt(SLOTS) : number);
         String values = key.id()
                 + (", " + (FleetHistory.STEP + number)).repeat(table.columns().size());
         return new Step(
@@ -128,7 +128,7 @@ final class FleetWorkload implements Invariant {
                         + table.names());
     }
 
-    private Step update(FleetTable table, Key key, long number) {
+    private Step update(FleetTable table, FleetHistory.Key key, long number) {
         List<String> columns = random.nextInt(4) == 0
                 ? table.columns()
                 : List.of(table.columns().get(random.nextInt(table.columns().size())));
@@ -161,7 +161,7 @@ final class FleetWorkload implements Invariant {
     }
 
     private void checkWins(FleetHistory.Write write, Effect effect) {
-        Key key = effect.key();
+        FleetHistory.Key key = effect.key();
         if (key.table().equals(FleetTable.SLOTS.name()) || !fleet.history.isCertain(key)) {
             return;
         }

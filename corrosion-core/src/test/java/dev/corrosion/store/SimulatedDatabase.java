@@ -220,6 +220,11 @@ public final class SimulatedDatabase implements Database {
         });
     }
 
+    /** Lets everything written so far reach the disk, as the operating system may do at any time. */
+    public void flushNow() {
+        flushedBytes = walBytes();
+    }
+
     /** Runs a checkpoint if the WAL is large and completely on disk. */
     private void checkpoint() {
         if (closed || flushedBytes < CHECKPOINT_BYTES || flushedBytes < walBytes()) {
