@@ -22,6 +22,7 @@ final class Merger {
     private final Set<String> tables = new HashSet<>();
     private final List<Boolean> impact = new ArrayList<>();
 
+    private final List<Change> ofUnknownColumns = new ArrayList<>();
     private final boolean whole;
     private boolean ownReplaced;
     private @Nullable RowMerge row;
@@ -62,9 +63,8 @@ final class Merger {
             }
             if (whole && isUnknown(change)) {
                 impact.add(DeferredChanges.keep(statements, actors, change));
-                UserTable table = catalog.writable(statements, change.table());
-                if (table != null && table.columns().isEmpty()) {
-                    rowOf(change).apply(change.asSentinel()); // an insert with cells has none of its own (L1)
+                if (catalog.writable(statements, change.table()) != null) {
+                    ofUnknownColumns.add(change);
                 }
                 return;
             }
@@ -97,6 +97,10 @@ final class Merger {
     }
 
     MergeResult finish() throws SQLException {
+        // An insert has no sentinel (L1), and its row exists even if this table has none of its columns.
+        for (Change change : ofUnknownColumns) {
+            rowOf(change).apply(change.asSentinel());
+        }
         writeRow();
         return new MergeResult(impact, tables);
     }

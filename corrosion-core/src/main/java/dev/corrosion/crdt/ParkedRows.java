@@ -99,11 +99,8 @@ public final class ParkedRows {
             for (Change change : known) {
                 DeferredChanges.remove(statements, change);
             }
-            if (!known.isEmpty()) {
-                mergeOrPark(known);
-            } else if (table.columns().isEmpty()) {
-                mergeOrPark(row); // the cells stay parked, and make the row exist
-            }
+            // Cells that stay parked make their row exist, too.
+            mergeOrPark(row);
         }
     }
 

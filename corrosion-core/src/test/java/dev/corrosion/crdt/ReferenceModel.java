@@ -121,11 +121,22 @@ final class ReferenceModel {
 
     /** Merges the deferred changes of a table whose columns are known now (A2). */
     private void mergeDeferred(String table) {
-        for (Change change : deferred.take(table, this::isKnown)) {
-            try {
+        try {
+            for (Change change : deferred.take(table, this::isKnown)) {
                 merge(change);
-            } catch (RejectedException e) {
-                throw new AssertionError(change.toString(), e);
+            }
+            createRows(List.copyOf(deferred.snapshot().values()));
+        } catch (RejectedException e) {
+            throw new AssertionError(table, e);
+        }
+    }
+
+    /** A cell of an unknown column says that its row exists (A2). */
+    private void createRows(List<Change> changes) throws RejectedException {
+        for (Change c : changes) {
+            if (tables.containsKey(c.table()) && !isKnown(c)) {
+                merge(new Change(
+                        c.table(), c.pk(), SENTINEL, null, c.cl(), c.dbVersion(), c.site(), c.cl(), c.seq(), c.ts()));
             }
         }
     }
@@ -219,6 +230,7 @@ final class ReferenceModel {
             for (Change change : changes) {
                 impact.add(merge(change));
             }
+            createRows(changes);
             return impact;
         } catch (RejectedException e) {
             restore(before);

@@ -93,6 +93,17 @@ class KeptTablesTest {
                         + ") INSERT INTO orders SELECT 'order-' || i, 'tea', i FROM n");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rowExistsWhereNoneOfItsColumnsIsDeclared(boolean bySnapshot) {
+        Corrosion one = start("shop1", RELEASE_1);
+        write(one, "INSERT INTO t VALUES ('before', 'x')");
+        Corrosion renamed = join("shop2", RELEASE_1.replace("a TEXT", "b TEXT"), bySnapshot);
+        write(one, "INSERT INTO t VALUES ('later', 'x')");
+
+        awaitRows(renamed, "SELECT * FROM t ORDER BY id", "[before, null][later, null]");
+    }
+
     private static long pages(Corrosion node) {
         return node.query(Statement.of("SELECT count(*) AS n FROM dbstat"))
                 .get(0)
