@@ -63,6 +63,23 @@ public final class KeptTables {
         return changed;
     }
 
+    /** Replaces all kept tables by parked changes, and returns their names. */
+    public Set<String> park() throws SQLException {
+        replica.beginSchemaChange(connection);
+        try (Statement statement = connection.createStatement()) {
+            for (String table : replicated) {
+                if (present.table(table).filter(Item::isKept).isPresent()) {
+                    replica.parked().parkAll(table);
+                    replica.drop(connection, table);
+                    statement.execute("DROP TABLE " + quote(table));
+                    changed.add(table);
+                }
+            }
+        }
+        replica.endSchemaChange(connection);
+        return changed;
+    }
+
     /** Adds the schema that has just been applied. */
     void declare(DeclaredSchema schema, Instant now) throws SQLException {
         ClusterTables.createTable(connection);

@@ -144,7 +144,8 @@ public final class SyncServer implements AutoCloseable {
         } else if (question instanceof SnapshotRequest request) {
             admit(
                     peer.actorId(),
-                    () -> new SnapshotSource(snapshots, request, bandwidth.frameBytes(SnapshotSource.CHUNK_BYTES)),
+                    () -> new SnapshotSource(
+                            snapshots, request, bandwidth.frameBytes(SnapshotSource.CHUNK_BYTES), peer.software()),
                     responder);
         } else {
             throw new ProtocolException("not a request: " + question.getClass().getSimpleName());

@@ -10,6 +10,7 @@ import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.schema.KeptTables;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.store.DatabaseBackup;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,6 +128,18 @@ final class SnapshotDatabase implements AutoCloseable {
             if (sparse) {
                 statement.execute("VACUUM");
             }
+        }
+    }
+
+    /**
+     * Prepares a snapshot of this node for an earlier version, which refuses to migrate a kept table to its own
+     * declaration but merges parked changes.
+     */
+    static void parkKeptTables(Path file) throws SQLException {
+        try (Connection connection = DatabaseBackup.openExclusive(file)) {
+            Replica replica = Replica.offline(new ActorId(new UUID(0, 0))); // the file has its identity
+            replica.configure(connection);
+            transaction(connection, replica, c -> new KeptTables(c, replica, "").park());
         }
     }
 

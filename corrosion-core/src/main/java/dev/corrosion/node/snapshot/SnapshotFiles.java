@@ -45,11 +45,13 @@ public final class SnapshotFiles implements AutoCloseable {
         final Path file;
         final String sha256;
         final long bytes;
+        private final boolean keptTables;
         private final long madeAt;
         private long usedAt;
         private int users;
 
-        private Copy(Path file, String sha256, long bytes, long now) {
+        private Copy(Path file, String sha256, long bytes, boolean keptTables, long now) {
+            this.keptTables = keptTables;
             this.file = file;
             this.sha256 = sha256;
             this.bytes = bytes;
@@ -104,12 +106,13 @@ public final class SnapshotFiles implements AutoCloseable {
      * Returns a snapshot for reading, to be returned with {@link #release}. Returns null while it is being created.
      *
      * @param sha256 hash of the snapshot that the peer has in part; empty for any
+     * @param keptTables whether the peer can take over kept tables
      */
-    synchronized @Nullable Copy take(String sha256) {
+    synchronized @Nullable Copy take(String sha256, boolean keptTables) {
         for (Copy copy : new Copy[] {current, former}) {
             boolean fits = copy != null
                     && (copy.sha256.equals(sha256) || (copy == current && loop.now() - copy.madeAt < FRESH.toNanos()));
-            if (copy != null && fits) {
+            if (copy != null && fits && (keptTables || !copy.keptTables)) {
                 copy.users++;
                 return copy;
             }
@@ -117,7 +120,7 @@ public final class SnapshotFiles implements AutoCloseable {
         if (!making) {
             making = true;
             try {
-                executor.execute(this::make);
+                executor.execute(() -> make(keptTables));
             } catch (RejectedExecutionException e) {
                 making = false; // the peer asks again
             }
@@ -148,24 +151,29 @@ public final class SnapshotFiles implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-    private void make() {
+    private void make(boolean keptTables) {
         Path file = database.file().resolveSibling(database.file().getFileName() + SUFFIX + ++made);
         try {
             database.copy(file, CopyProgress.NONE);
+            if (!keptTables) {
+                SnapshotDatabase.parkKeptTables(file);
+            }
             // Everything in the snapshot must be on this disk before another node has it.
-            database.durable().thenRunAsync(() -> publish(file), executor).whenComplete((done, failure) -> {
-                if (failure != null) {
-                    notMade(file, failure);
-                }
-            });
+            database.durable()
+                    .thenRunAsync(() -> publish(file, keptTables), executor)
+                    .whenComplete((done, failure) -> {
+                        if (failure != null) {
+                            notMade(file, failure);
+                        }
+                    });
         } catch (SQLException | RuntimeException e) {
             notMade(file, e);
         }
     }
 
-    private void publish(Path file) {
+    private void publish(Path file, boolean keptTables) {
         try {
-            Copy copy = new Copy(file, hash(file), Files.size(file), loop.now());
+            Copy copy = new Copy(file, hash(file), Files.size(file), keptTables, loop.now());
             log.info("Snapshot for peers created: {} bytes", copy.bytes);
             publish(copy);
         } catch (IOException e) {

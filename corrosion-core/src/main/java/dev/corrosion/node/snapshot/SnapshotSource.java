@@ -1,6 +1,8 @@
 package dev.corrosion.node.snapshot;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.feature.Feature;
+import dev.corrosion.feature.Software;
 import dev.corrosion.node.runtime.StreamedResponse;
 import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.SnapshotChunk;
@@ -24,11 +26,13 @@ public final class SnapshotSource implements StreamedResponse.Source {
     private final SnapshotFiles files;
     private final SnapshotRequest request;
     private final int chunkBytes;
+    private final Software receiver;
     private SnapshotFiles.@Nullable Copy copy;
     private long offset;
     private boolean begun;
 
-    public SnapshotSource(SnapshotFiles files, SnapshotRequest request, int chunkBytes) {
+    public SnapshotSource(SnapshotFiles files, SnapshotRequest request, int chunkBytes, Software receiver) {
+        this.receiver = receiver;
         this.files = files;
         this.request = request;
         this.chunkBytes = chunkBytes;
@@ -45,7 +49,7 @@ public final class SnapshotSource implements StreamedResponse.Source {
     }
 
     private Message begin() {
-        SnapshotFiles.Copy taken = files.take(request.sha256());
+        SnapshotFiles.Copy taken = files.take(request.sha256(), receiver.understands(Feature.KEPT_TABLES));
         if (taken == null) {
             return new SnapshotPending();
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Software;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.ThreadEventLoop;
@@ -155,7 +156,7 @@ class SnapshotClientTest {
     void resumesAfterBrokenLinkWithoutRepeatingChunks() {
         chunksPerLink = 3;
         assertThat(fetch()).isTrue();
-        SnapshotFiles.Copy copy = files.take("");
+        SnapshotFiles.Copy copy = files.take("", true);
         assertThat(copy).isNotNull();
         assertThat(installed.join()).isEqualTo(copy.sha256);
         assertThat(sent.get()).isEqualTo(copy.bytes);
@@ -202,7 +203,8 @@ class SnapshotClientTest {
         private void answer(SnapshotRequest request, ExchangeHandler handler) {
             int chunks = 0;
             handler.onPeer(new Peer(PEER, ADDRESS));
-            try (SnapshotSource source = new SnapshotSource(files, request, SnapshotSource.CHUNK_BYTES)) {
+            try (SnapshotSource source =
+                    new SnapshotSource(files, request, SnapshotSource.CHUNK_BYTES, Software.current())) {
                 for (List<Message> next = source.next(); next != null; next = source.next()) {
                     for (Message message : next) {
                         if (message instanceof SnapshotHeader header) {
