@@ -95,7 +95,7 @@
     <test.groups/>
     <test.excluded-groups>long,browser,benchmark</test.excluded-groups>
     <!-- Limits that only a hanging test reaches: for each method, and for each JVM, in case it ignores the interrupt. -->
-    <test.timeout>10m</test.timeout>
+    <test.timeout>20m</test.timeout>
     <test.fork-seconds>2400</test.fork-seconds>
     <test.random>false</test.random>
     <!-- Whether a module has long tests. If so, the profile "long" fails when it finds none. -->

@@ -20,7 +20,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Measures many instances of a listener, and large results. Prints the figures. */
-@Tag("long")
 class DeliveryScaleTest {
 
     private static final int INSTANCES = 100;
@@ -59,6 +58,7 @@ class DeliveryScaleTest {
     }
 
     @Test
+    @Tag("long")
     void instancesJoinOneAfterTheOtherAndAllAtOnce() {
         AtomicLong calls = new AtomicLong();
         DeliveryHandler handler = order -> CompletableFuture.completedFuture(calls.incrementAndGet());
@@ -96,6 +96,7 @@ class DeliveryScaleTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100_000, 1_000_000})
+    @Tag("benchmark")
     void largeResult(int rows) {
         addOrders(rows);
         long before = heap();
@@ -116,6 +117,7 @@ class DeliveryScaleTest {
     }
 
     @Test
+    @Tag("benchmark")
     void handledRows() {
         int rows = 100_000;
         long before = heap();
