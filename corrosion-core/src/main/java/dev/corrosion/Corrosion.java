@@ -174,6 +174,16 @@ public interface Corrosion extends AutoCloseable {
     NodeStatus status();
 
     /**
+     * Returns the reason, with the progress, while this node lacks the data of its cluster, so that an empty result would
+     * mislead. Servers refuse their clients meanwhile; the methods of this interface work on what is there. Does not block.
+     *
+     * @see CorrosionOptions.Builder#waitForSync
+     */
+    default Optional<String> unavailable() {
+        return Optional.empty();
+    }
+
+    /**
      * Revokes nodes and certificates, in addition to {@link CorrosionOptions#revoked}: links to them are closed, and
      * they are excluded from the membership of this node. Valid until this node is closed; add them to the options as
      * well. Call it on all nodes, since each one decides for itself.

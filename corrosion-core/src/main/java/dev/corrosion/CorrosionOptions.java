@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param revoked revoked nodes and certificates; see {@link Builder#revoked}
  * @param revokedFile file with further revoked nodes and certificates, which is read again when it changes; or null
  * @param application name of the application that declares the schema; see {@link Builder#application}
+ * @param waitForSync see {@link Builder#waitForSync}
  */
 public record CorrosionOptions(
         Path database,
@@ -60,7 +61,8 @@ public record CorrosionOptions(
         @Nullable CertificateSource certificates,
         List<String> revoked,
         @Nullable Path revokedFile,
-        String application) {
+        String application,
+        @Nullable Duration waitForSync) {
 
     /** Maximum number of accepted secrets besides the node's own. */
     public static final int MAX_ACCEPTED_SECRETS = 4;
@@ -130,7 +132,7 @@ public record CorrosionOptions(
         }
     }
 
-    /** Creates options without the name of the application. */
+    /** Creates options without {@link #application} and {@link #waitForSync}. */
     public CorrosionOptions(
             Path database,
             List<SchemaSource> schema,
@@ -177,7 +179,8 @@ public record CorrosionOptions(
                 certificates,
                 revoked,
                 revokedFile,
-                "");
+                "",
+                null);
     }
 
     /** Omits the secrets, so that they cannot reach a log. */
@@ -285,6 +288,7 @@ public record CorrosionOptions(
         private boolean allowDestructiveSchema;
         private @Nullable String name;
         private String application = "";
+        private @Nullable Duration waitForSync;
         private String region = "";
         private String clusterId = "";
         private @Nullable String host;
@@ -447,6 +451,17 @@ public record CorrosionOptions(
             return this;
         }
 
+        /**
+         * Keeps a node with seed nodes {@linkplain Corrosion#unavailable unavailable} after each start until it is synced.
+         * Default: only a new node waits, and looks for a member with data for 5 s.
+         *
+         * @param timeout how long to look for a member with data; it does not limit the copying
+         */
+        public Builder waitForSync(@Nullable Duration timeout) {
+            this.waitForSync = timeout;
+            return this;
+        }
+
         /** Sets the interval of anti-entropy. Default: 5 s. */
         public Builder syncInterval(Duration syncInterval) {
             this.syncInterval = syncInterval;
@@ -555,7 +570,8 @@ public record CorrosionOptions(
                     certificates,
                     revoked,
                     revokedFile,
-                    application);
+                    application,
+                    waitForSync);
         }
     }
 }

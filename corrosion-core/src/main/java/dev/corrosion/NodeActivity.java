@@ -46,12 +46,25 @@ public record NodeActivity(
      * @param completed completed comparisons with peers
      * @param failed failed comparisons and fetches
      * @param last time of the last completed comparison
-     * @param synced whether everything has arrived that the first peer had at the first comparison; stays true
+     * @param synced whether everything has arrived that the first members with data had when this node met them; stays true
+     * @param copying whether the node is receiving what it needs to be synced
+     * @param unavailable see {@link Corrosion#unavailable}
      */
-    public record Sync(long completed, long failed, Optional<Instant> last, boolean synced) {
+    public record Sync(
+            long completed,
+            long failed,
+            Optional<Instant> last,
+            boolean synced,
+            boolean copying,
+            Optional<String> unavailable) {
 
         /** No comparison yet. */
         public static final Sync NONE = new Sync(0, 0, Optional.empty(), false);
+
+        /** Creates the state of a node that answers clients. */
+        public Sync(long completed, long failed, Optional<Instant> last, boolean synced) {
+            this(completed, failed, last, synced, false, Optional.empty());
+        }
     }
 
     /**

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -205,5 +206,10 @@ public record NodeStatus(
     /** Returns the number of missing versions of all actors. */
     public long missingVersions() {
         return versions.values().stream().mapToLong(Versions::missing).sum();
+    }
+
+    /** See {@link Corrosion#unavailable}. The reason is also the first of the {@link #warnings}. */
+    public Optional<String> unavailable() {
+        return activity.sync().unavailable();
     }
 }

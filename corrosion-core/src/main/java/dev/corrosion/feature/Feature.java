@@ -57,8 +57,12 @@ public record Feature(int number) {
     /** Adds what a node needs to tell whole rows from those of which values are missing. */
     public static final Feature WHOLE_ROWS = new Feature(4);
 
+    /** Adds whether a node is new, so that others do not take its empty database for the data of the cluster. */
+    public static final Feature SYNC_PHASE = new Feature(5);
+
     /** Features that this version supports. */
-    public static final Set<Feature> SUPPORTED = Set.of(MEMBER_SOFTWARE, FORGETTING, KEPT_TABLES, WHOLE_ROWS);
+    public static final Set<Feature> SUPPORTED =
+            Set.of(MEMBER_SOFTWARE, FORGETTING, KEPT_TABLES, WHOLE_ROWS, SYNC_PHASE);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

@@ -26,6 +26,7 @@ import dev.corrosion.crdt.Replica;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.jdbc.DataSources;
 import dev.corrosion.node.antientropy.AntiEntropy;
+import dev.corrosion.node.antientropy.SyncProgress;
 import dev.corrosion.node.antientropy.SyncServer;
 import dev.corrosion.node.members.MemberStore;
 import dev.corrosion.node.members.Membership;
@@ -140,7 +141,7 @@ final class CorrosionNode implements Corrosion {
             NodeContext context, SeedResolver seeds, StartupState state, SnapshotPolicy policy) {
         Subscriptions subscriptions = NodeSubscriptions.open(context);
         try {
-            CorrosionNode node = new CorrosionNode(context, seeds, subscriptions, state.tombstones(), policy);
+            CorrosionNode node = new CorrosionNode(context, seeds, subscriptions, state, policy);
             node.start(state.members());
             return node;
         } catch (Throwable e) {
@@ -153,7 +154,7 @@ final class CorrosionNode implements Corrosion {
             NodeContext context,
             SeedResolver seeds,
             Subscriptions subscriptions,
-            TombstoneCollector.State collected,
+            StartupState state,
             SnapshotPolicy policy) {
         this.options = context.options();
         this.context = context;
@@ -163,7 +164,7 @@ final class CorrosionNode implements Corrosion {
         Bandwidth bandwidth = new Bandwidth(options.maxBytesPerSecond());
         WriteGuard guard = new WriteGuard(context);
         this.membership = new Membership(context, seeds, () -> subscriptions.changed(Set.of(MemberStore.TABLE)));
-        TombstoneCollector tombstones = new TombstoneCollector(context, membership, collected);
+        TombstoneCollector tombstones = new TombstoneCollector(context, membership, state.tombstones());
         this.replication = new Replication(
                 context,
                 membership,
@@ -173,7 +174,16 @@ final class CorrosionNode implements Corrosion {
                 received -> tombstones.admits(received.from(), received.horizon()),
                 tombstones::horizon);
         this.antiEntropy = new AntiEntropy(
-                context, membership, subscriptions, tombstones, replication, guard, bandwidth, policy, readers);
+                context,
+                membership,
+                subscriptions,
+                tombstones,
+                replication,
+                guard,
+                bandwidth,
+                policy,
+                new SyncProgress(context, membership, replication.applier(), state.start(context.self())),
+                readers);
         this.verifier = new Verifier(context, readers, membership, tombstones, subscriptions, guard);
         this.security = new NodeSecurity(context, membership::ban);
         this.stalls = new StallDetector(
@@ -330,6 +340,11 @@ final class CorrosionNode implements Corrosion {
     public NodeStatus status() {
         requireOpen();
         return StatusReport.of(parts);
+    }
+
+    @Override
+    public Optional<String> unavailable() {
+        return antiEntropy.progress().unavailable();
     }
 
     @Override

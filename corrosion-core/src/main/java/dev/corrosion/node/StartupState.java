@@ -1,24 +1,28 @@
 package dev.corrosion.node;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
+import dev.corrosion.node.antientropy.JoiningMark;
 import dev.corrosion.node.members.MemberStore;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.sql.InsertStatement;
+import dev.corrosion.sync.InitialSync;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** State read from the database when the node opens it. */
-record StartupState(Ledger ledger, List<MemberRecord> members, TombstoneCollector.State tombstones) {
+record StartupState(Ledger ledger, List<MemberRecord> members, TombstoneCollector.State tombstones, boolean joining) {
 
     private static final Logger log = LoggerFactory.getLogger(StartupState.class);
 
@@ -36,7 +40,10 @@ record StartupState(Ledger ledger, List<MemberRecord> members, TombstoneCollecto
                 options.application(),
                 clock.instant());
         long version = replica.finish().version();
-        if (!options.cluster().bootstrap().isEmpty()) {
+        if (options.cluster().bootstrap().isEmpty()) {
+            JoiningMark.clear(connection);
+        } else {
+            JoiningMark.setIfNew(connection);
             InsertStatement.markClustered(connection);
         }
         PartialVersions.createTable(connection);
@@ -57,6 +64,17 @@ record StartupState(Ledger ledger, List<MemberRecord> members, TombstoneCollecto
         return new StartupState(
                 ledger,
                 MemberStore.load(connection),
-                TombstoneCollector.State.load(connection, replica, ledger, clock));
+                TombstoneCollector.State.load(connection, replica, ledger, clock),
+                JoiningMark.isSet(connection));
+    }
+
+    /** Returns what the database has had of a cluster. */
+    InitialSync.Start start(ActorId self) {
+        if (joining) {
+            return InitialSync.Start.JOINING;
+        }
+        boolean alone = Set.of(self).containsAll(ledger.snapshot().keySet())
+                && members.stream().allMatch(member -> member.id().equals(self));
+        return alone ? InitialSync.Start.ALONE : InitialSync.Start.MEMBER;
     }
 }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Collects {@link NodeStatus}. */
 final class StatusReport {
@@ -53,7 +54,8 @@ final class StatusReport {
                 parts.subscriptions().status(),
                 parts.context().counters().snapshot(),
                 activity.problems().values().stream().flatMap(List::stream).toList(),
-                warnings(parts, versions),
+                Stream.concat(activity.sync().unavailable().stream(), warnings(parts, versions).stream())
+                        .toList(),
                 parts.verifier().last(),
                 activity,
                 parts.security().certificates(),

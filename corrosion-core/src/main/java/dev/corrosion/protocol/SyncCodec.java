@@ -29,6 +29,7 @@ final class SyncCodec {
         } else if (message instanceof SyncEqual equal) {
             out.type(MessageType.SYNC_EQUAL);
             writeConsistent(out, equal.consistent());
+            writePhase(out, equal.phase());
         } else if (message instanceof RowsIncomplete question) {
             RowsCodec.write(out, question);
         } else if (message instanceof RowsConfirmed answer) {
@@ -57,6 +58,7 @@ final class SyncCodec {
                 });
             }
             writeConsistent(out, holds.consistent());
+            writePhase(out, holds.phase());
         } else if (message instanceof SyncFetch fetch) {
             out.type(MessageType.SYNC_FETCH);
             out.varint(fetch.wanted().size());
@@ -94,13 +96,14 @@ final class SyncCodec {
     static SyncMessage read(MessageType type, ByteReader in) {
         return switch (type) {
             case SYNC_DIGEST -> new SyncDigest(readFingerprint(in), readFingerprint(in));
-            case SYNC_EQUAL -> new SyncEqual(readConsistent(in));
+            case SYNC_EQUAL -> new SyncEqual(readConsistent(in), readPhase(in));
             case ROWS_INCOMPLETE -> RowsCodec.readQuestion(in);
             case ROWS_CONFIRMED -> RowsCodec.readAnswer(in);
             case SYNC_BUCKETS -> new SyncBuckets(readSums(in), readFingerprint(in));
             case SYNC_REQUEST -> readRequest(in);
             case HORIZON_MISMATCH -> new HorizonMismatch(readHorizon(in), in.bool());
-            case SYNC_HOLDS -> new SyncHolds(readHolds(in), in.number(), readEpoch(in), readConsistent(in));
+            case SYNC_HOLDS ->
+                new SyncHolds(readHolds(in), in.number(), readEpoch(in), readConsistent(in), readPhase(in));
             case SYNC_FETCH -> new SyncFetch(readWanted(in), readFingerprint(in));
             case SNAPSHOT_REQUEST -> new SnapshotRequest(in.text(), in.number());
             case SNAPSHOT_PENDING -> new SnapshotPending();
@@ -119,6 +122,20 @@ final class SyncCodec {
     private static boolean readConsistent(ByteReader in) {
         ByteReader field = in.field(Feature.WHOLE_ROWS);
         return field == null || field.bool();
+    }
+
+    private static void writePhase(ByteWriter out, SyncPhase phase) {
+        if (phase != SyncPhase.COMPLETE) {
+            out.field(Feature.SYNC_PHASE, field -> field.bool(phase == SyncPhase.COPYING));
+        }
+    }
+
+    private static SyncPhase readPhase(ByteReader in) {
+        ByteReader field = in.field(Feature.SYNC_PHASE);
+        if (field == null) {
+            return SyncPhase.COMPLETE;
+        }
+        return field.bool() ? SyncPhase.COPYING : SyncPhase.SEARCHING;
     }
 
     private static void writeRequest(ByteWriter out, SyncRequest request) {

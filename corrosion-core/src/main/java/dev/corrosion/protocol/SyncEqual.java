@@ -4,10 +4,11 @@ package dev.corrosion.protocol;
  * Answer to a {@link SyncDigest} if the ledgers are equal.
  *
  * @param consistent see {@link SyncHolds}
+ * @param phase see {@link SyncHolds}
  */
-public record SyncEqual(boolean consistent) implements SyncMessage {
+public record SyncEqual(boolean consistent, SyncPhase phase) implements SyncMessage {
 
     public SyncEqual() {
-        this(true);
+        this(true, SyncPhase.COMPLETE);
     }
 }

@@ -16,20 +16,23 @@ import org.jspecify.annotations.Nullable;
  * @param epoch the sender's epoch of tombstone collection, which a new node continues; null for others
  * @param consistent false if the sender has applied versions without others that they depend on, so that rows in
  *     them may lack values
+ * @param phase whether the sender has received the data of the cluster itself
  */
 public record SyncHolds(
         Map<ActorId, ActorVersions> holds,
         long databaseBytes,
         @Nullable Epoch epoch,
-        boolean consistent) implements SyncMessage {
+        boolean consistent,
+        SyncPhase phase)
+        implements SyncMessage {
 
     public SyncHolds {
         holds = Collections.unmodifiableMap(new TreeMap<>(holds));
     }
 
-    /** Creates the answer of a consistent node. */
+    /** Creates the answer of a complete and consistent node. */
     public SyncHolds(Map<ActorId, ActorVersions> holds, long databaseBytes, @Nullable Epoch epoch) {
-        this(holds, databaseBytes, epoch, true);
+        this(holds, databaseBytes, epoch, true, SyncPhase.COMPLETE);
     }
 
     /** Creates an answer without an epoch. */

@@ -30,8 +30,8 @@ class WholeRowsWireTest {
     void reachNodesWithTheFeature() {
         for (Message message : List.of(
                 changes(true),
-                new SyncEqual(false),
-                new SyncHolds(Map.of(), 7, null, false),
+                new SyncEqual(false, SyncPhase.COPYING),
+                new SyncHolds(Map.of(), 7, null, false, SyncPhase.SEARCHING),
                 new RowsIncomplete(List.of(ROW, ROW)),
                 new RowsConfirmed(List.of(true, false)))) {
             assertThat(Wire.decode(Wire.encode(message, Software.current()))).isEqualTo(message);
@@ -41,7 +41,8 @@ class WholeRowsWireTest {
     @Test
     void addNoBytesForEarlierReleasesOrInTheUsualCase() {
         assertThat(Wire.encode(changes(true))).isEqualTo(Wire.encode(changes(false), Software.current()));
-        assertThat(Wire.encode(new SyncEqual(false))).isEqualTo(Wire.encode(new SyncEqual(), Software.current()));
+        assertThat(Wire.encode(new SyncEqual(false, SyncPhase.COPYING)))
+                .isEqualTo(Wire.encode(new SyncEqual(), Software.current()));
     }
 
     @Test

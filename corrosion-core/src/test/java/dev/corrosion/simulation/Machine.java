@@ -43,8 +43,12 @@ final class Machine {
 
     boolean allowDestructive;
 
+    @Nullable
+    Duration waitForSync;
+
     /** Seed nodes of its node; null for the first machines of the world. */
-    @Nullable List<String> seeds;
+    @Nullable
+    List<String> seeds;
 
     /** Software that its node announces. */
     Software software = Software.current();
@@ -65,7 +69,8 @@ final class Machine {
     }
 
     /** Returns the node that runs on it, or null. */
-    @Nullable NodeRun running() {
+    @Nullable
+    NodeRun running() {
         return process;
     }
 
@@ -105,6 +110,7 @@ final class Machine {
                 .name("node" + number)
                 .host("127.0.0.1")
                 .port(address.getPort())
+                .waitForSync(waitForSync)
                 .subscriptions(subscriptions);
     }
 

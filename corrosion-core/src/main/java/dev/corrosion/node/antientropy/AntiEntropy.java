@@ -51,6 +51,7 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
             WriteGuard guard,
             Bandwidth bandwidth,
             SnapshotPolicy policy,
+            SyncProgress progress,
             Executor readers) {
         this.context = context;
         this.members = members;
@@ -59,9 +60,16 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
         this.snapshotThread = context.host().newExecutor("snapshot", 1, MAX_SNAPSHOT_TASKS);
         this.snapshots = new SnapshotFiles(context.database(), context.loop(), snapshotThread);
         HoldBackStatus holdBack = replication.applier().holdBack();
-        this.progress = new SyncProgress(context.ledger(), context.clock(), holdBack::expectsRows);
+        this.progress = progress;
         this.server = new SyncServer(
-                context, readers, bandwidth, tombstones, snapshots, replication.applier()::peerHolds, holdBack);
+                context,
+                readers,
+                bandwidth,
+                tombstones,
+                snapshots,
+                replication.applier()::peerHolds,
+                holdBack,
+                progress::phase);
         this.tables = new TableExchange(context, members, guard, subscriptions);
         SnapshotRecovery recovery =
                 new SnapshotRecovery(context, tombstones, replication, subscriptions, server, tables);

@@ -15,6 +15,7 @@ import dev.corrosion.protocol.SyncDigest;
 import dev.corrosion.protocol.SyncEqual;
 import dev.corrosion.protocol.SyncHolds;
 import dev.corrosion.protocol.SyncMessage;
+import dev.corrosion.protocol.SyncPhase;
 import dev.corrosion.protocol.SyncRequest;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,12 +45,14 @@ final class LedgerComparison {
      * @param databaseBytes size of its database; 0 if nothing differs
      * @param epoch its epoch of tombstone collection, if this node is new
      * @param consistent whether it has everything that its versions depend on
+     * @param phase whether it has received the data of the cluster itself
      */
     record Found(
             Map<ActorId, ActorVersions> holds,
             long databaseBytes,
             @Nullable Epoch epoch,
-            boolean consistent) {}
+            boolean consistent,
+            SyncPhase phase) {}
 
     /** The tombstone horizons differ and must be aligned before anything else can be compared. */
     static final class OtherHorizon extends RuntimeException {
@@ -99,11 +102,11 @@ final class LedgerComparison {
 
     private CompletableFuture<Found> answered(Message answer) {
         if (answer instanceof SyncEqual equal) {
-            return CompletableFuture.completedFuture(new Found(Map.of(), 0, null, equal.consistent()));
+            return CompletableFuture.completedFuture(new Found(Map.of(), 0, null, equal.consistent(), equal.phase()));
         }
         if (answer instanceof SyncHolds found) {
             return CompletableFuture.completedFuture(
-                    new Found(found.holds(), found.databaseBytes(), found.epoch(), found.consistent()));
+                    new Found(found.holds(), found.databaseBytes(), found.epoch(), found.consistent(), found.phase()));
         }
         if (answer instanceof HorizonMismatch collected) {
             return CompletableFuture.failedFuture(new OtherHorizon(collected));

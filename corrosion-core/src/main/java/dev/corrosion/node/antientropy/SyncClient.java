@@ -41,10 +41,12 @@ import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
@@ -131,7 +133,20 @@ public final class SyncClient {
     }
 
     public void start() {
-        loop.execute(() -> handle(new SyncEvent.Start()));
+        loop.execute(() -> {
+            handle(new SyncEvent.Start());
+            progress.start(this);
+        });
+    }
+
+    /** Returns the other members that are alive or suspect. On the event loop. */
+    Set<ActorId> present() {
+        return Collections.unmodifiableSet(present);
+    }
+
+    /** Describes the running transfer of a snapshot. On the event loop. */
+    Optional<String> snapshotProgress() {
+        return snapshots.progress();
     }
 
     /** Records that a peer has versions which this node lacks. Any thread. */
@@ -247,7 +262,7 @@ public final class SyncClient {
             queue.submit(shown(compare.task(), compare.peer(), found));
         }
         rows.ask(compare.address());
-        progress.compared(lacking);
+        progress.compared(compare.peer(), found.phase(), lacking);
         if (found.epoch() != null) {
             tombstones.offered(found.epoch());
         }
@@ -272,7 +287,9 @@ public final class SyncClient {
      */
     public CompletableFuture<Boolean> fetchSnapshot(ActorId peer, InetSocketAddress address, long peerBytes) {
         handle(new SyncEvent.CopyBegun());
-        return snapshots.begin(peer, address, peerBytes).thenApply(done -> {
+        CompletableFuture<Boolean> transfer = snapshots.begin(peer, address, peerBytes);
+        progress.update();
+        return transfer.thenApply(done -> {
             handle(new SyncEvent.LackNoticed(peer));
             return done;
         });
@@ -400,7 +417,10 @@ public final class SyncClient {
         /** Shortens the wait for versions that the peer may not deliver, unless their author can be asked instead. */
         private void forbidden(ActorId author, RangeSet versions) {
             if (author.equals(fetch.peer()) || !present.contains(author)) {
-                loop.schedule(FORBIDDEN_WAIT, () -> queue.submit(new ApplyEvent.Forbidden(author, versions)));
+                loop.schedule(FORBIDDEN_WAIT, () -> {
+                    queue.submit(new ApplyEvent.Forbidden(author, versions));
+                    progress.forbidden(author, versions);
+                });
             }
         }
 
@@ -456,6 +476,7 @@ public final class SyncClient {
                 Map<ActorId, RangeSet> left = missing(fetch.wanted());
                 end(fetch.task(), new SyncEvent.Fetched(fetch.task(), fetch.peer(), left));
                 rows.ask(fetch.address());
+                progress.update();
                 if (left.isEmpty()
                         && !holdBack.versions().isEmpty()
                         && !missing(offered).isEmpty()) {

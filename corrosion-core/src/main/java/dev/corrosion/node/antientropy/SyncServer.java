@@ -25,6 +25,7 @@ import dev.corrosion.protocol.SyncEqual;
 import dev.corrosion.protocol.SyncFetch;
 import dev.corrosion.protocol.SyncHolds;
 import dev.corrosion.protocol.SyncMessage;
+import dev.corrosion.protocol.SyncPhase;
 import dev.corrosion.protocol.SyncRequest;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.store.Database;
@@ -83,6 +84,7 @@ public final class SyncServer implements AutoCloseable {
     private final SnapshotFiles snapshots;
     private final NodeCounters counters;
     private final HoldBackStatus holdBack;
+    private final Supplier<SyncPhase> phase;
     private final PeerQuota fetches;
     private final PeerQuota questions;
     private final AtomicLong contents = new AtomicLong();
@@ -106,7 +108,9 @@ public final class SyncServer implements AutoCloseable {
             TombstoneCollector tombstones,
             SnapshotFiles snapshots,
             Consumer<Map<ActorId, ActorVersions>> peerHolds,
-            HoldBackStatus holdBack) {
+            HoldBackStatus holdBack,
+            Supplier<SyncPhase> phase) {
+        this.phase = phase;
         this.holdBack = holdBack;
         this.context = context;
         this.loop = context.loop();
@@ -131,11 +135,11 @@ public final class SyncServer implements AutoCloseable {
     /** Answers a request. Does not block. */
     public void serve(Peer peer, SyncMessage question, ExchangeResponder responder) {
         if (question instanceof SyncDigest digest) {
-            answer(peer, () -> withConsistency(() -> comparisons.answer(peer.actorId(), digest)), responder);
+            answer(peer, () -> withState(() -> comparisons.answer(peer.actorId(), digest)), responder);
         } else if (question instanceof SyncRequest request) {
             answer(
                     peer,
-                    () -> withConsistency(() -> withEpoch(peer, request, comparisons.answer(peer.actorId(), request))),
+                    () -> withState(() -> withEpoch(peer, request, comparisons.answer(peer.actorId(), request))),
                     responder);
         } else if (question instanceof RowsIncomplete rows) {
             answer(peer, () -> RowConfirmation.answer(context, rows, !holdBack.hasSkipped()), responder);
@@ -152,17 +156,16 @@ public final class SyncServer implements AutoCloseable {
         }
     }
 
-    /** Adds whether this node was consistent both before and after its ledger was read. */
-    private SyncMessage withConsistency(Supplier<SyncMessage> comparison) {
+    /** Adds the phase of this node before its ledger was read, and whether it was consistent before and after. */
+    private SyncMessage withState(Supplier<SyncMessage> comparison) {
+        SyncPhase reached = phase.get();
         boolean before = holdBack.isConsistent();
         SyncMessage answer = comparison.get();
-        if (before && holdBack.isConsistent()) {
-            return answer;
-        }
+        boolean consistent = before && holdBack.isConsistent();
         if (answer instanceof SyncHolds holds) {
-            return new SyncHolds(holds.holds(), holds.databaseBytes(), holds.epoch(), false);
+            return new SyncHolds(holds.holds(), holds.databaseBytes(), holds.epoch(), consistent, reached);
         }
-        return answer instanceof SyncEqual ? new SyncEqual(false) : answer;
+        return answer instanceof SyncEqual ? new SyncEqual(consistent, reached) : answer;
     }
 
     /** Adds the epoch for a node that has nothing of others yet. */

@@ -35,7 +35,8 @@ public final class ConnectivityWarnings {
     /** Members known to membership, without this node. */
     public interface Members {
 
-        @Nullable MemberRecord find(ActorId id);
+        @Nullable
+        MemberRecord find(ActorId id);
 
         List<MemberRecord> all();
     }
@@ -127,6 +128,10 @@ public final class ConnectivityWarnings {
                 warnings.put(new Refusal(address), reason);
             }
         });
+    }
+
+    boolean isRefused() {
+        return !refusals.isEmpty();
     }
 
     boolean hasOtherSeeds() {

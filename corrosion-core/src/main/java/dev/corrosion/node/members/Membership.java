@@ -249,6 +249,16 @@ public final class Membership implements MemberView {
     }
 
     @Override
+    public boolean hasAllSeeds() {
+        return seeds.areAmong(transport.address(), members());
+    }
+
+    @Override
+    public boolean isRefused() {
+        return connectivity.isRefused();
+    }
+
+    @Override
     public boolean hasOtherSeeds() {
         return connectivity.hasOtherSeeds();
     }

@@ -2,6 +2,7 @@ package dev.corrosion.node.members;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.protocol.MemberRecord;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -110,6 +111,18 @@ public final class SeedResolver implements AutoCloseable {
     /** Returns the result of the last lookup; empty before the first one. */
     Found found() {
         return found;
+    }
+
+    /** Returns whether all names are resolved, and each address is this node's or that of a present member. */
+    boolean areAmong(InetSocketAddress self, List<MemberRecord> members) {
+        Found last = found;
+        Set<InetSocketAddress> others = new LinkedHashSet<>(last.addresses());
+        others.remove(self);
+        members.stream()
+                .filter(MemberRecord::isPresent)
+                .map(MemberRecord::address)
+                .forEach(others::remove);
+        return others.isEmpty() && !last.addresses().isEmpty() && last.unknown().isEmpty();
     }
 
     /** Returns whether no seed nodes are configured. */

@@ -8,6 +8,7 @@ import dev.corrosion.crdt.Replica;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
+import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.RateLimitedLog;
@@ -222,6 +223,11 @@ public final class Applier {
 
     public HoldBackStatus holdBack() {
         return status;
+    }
+
+    /** Returns the versions of an actor that do not fit the schema. */
+    public RangeSet rejected(ActorId actor) {
+        return rejections.of(actor);
     }
 
     /** Returns a description of the rejected versions that are still missing. */

@@ -32,6 +32,12 @@ public interface MemberView {
     /** Returns whether seed nodes are configured that are not known to be this node itself. */
     boolean hasOtherSeeds();
 
+    /** Returns whether each seed node is a present member or this node. */
+    boolean hasAllSeeds();
+
+    /** Returns whether this node and a seed node or member refuse each other. On the event loop. */
+    boolean isRefused();
+
     /** Registers a listener. Listeners are called in the order of their registration, which must end before the node starts. */
     void addListener(Listener listener);
 

@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -115,6 +116,11 @@ public final class SnapshotClient {
 
     public boolean isRunning() {
         return running != null;
+    }
+
+    /** Describes the running transfer; empty if there is none. */
+    public Optional<String> progress() {
+        return isRunning() ? Optional.of(incoming.progress()) : Optional.empty();
     }
 
     /**

@@ -25,8 +25,8 @@ final class SnapshotDownload {
 
     private final Path file;
     private String sha256 = "";
-    private long bytes;
-    private long received;
+    private volatile long bytes;
+    private volatile long received;
 
     SnapshotDownload(Path database) {
         this.file = database.resolveSibling(database.getFileName() + SUFFIX);
@@ -39,6 +39,19 @@ final class SnapshotDownload {
     /** Returns the number of received bytes, out of {@link #bytes} if that is known. */
     long received() {
         return received;
+    }
+
+    /** Describes how far the transfer is. Any thread. */
+    String progress() {
+        long total = bytes;
+        long done = received;
+        if (total == 0) {
+            return "it is waiting for a member to create a snapshot";
+        }
+        String snapshot = "a snapshot of " + Math.max(1, total >> 20) + " MiB";
+        return done < total
+                ? "it has received " + done * 100 / total + " % of " + snapshot
+                : "it is installing " + snapshot;
     }
 
     SnapshotRequest request() {
@@ -79,7 +92,8 @@ final class SnapshotDownload {
     }
 
     private void append(SnapshotChunk chunk) throws IOException {
-        if (sha256.isEmpty() || received + chunk.bytes() > bytes) {
+        long end = received + chunk.bytes();
+        if (sha256.isEmpty() || end > bytes) {
             throw new ProtocolException("received more bytes of a snapshot than announced");
         }
         ByteBuffer inflated = ByteBuffer.wrap(inflate(chunk));
@@ -88,7 +102,7 @@ final class SnapshotDownload {
                 channel.write(inflated, received + inflated.position());
             }
         }
-        received += chunk.bytes();
+        received = end;
     }
 
     private static byte[] inflate(SnapshotChunk chunk) {

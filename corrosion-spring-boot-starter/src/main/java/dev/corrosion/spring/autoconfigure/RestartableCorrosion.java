@@ -209,7 +209,9 @@ final class RestartableCorrosion implements Corrosion, SmartLifecycle {
         return new RestartableDataSource(this, options);
     }
 
-    @Override
+    @Override public Optional<String> unavailable() { Corrosion open = node; return open == null ? Optional.empty() : open.unavailable(); }
+
+@Override
     public NodeStatus status() {
         return current().status();
     }

@@ -1,0 +1,39 @@
+package dev.corrosion.node.antientropy;
+
+import dev.corrosion.sql.InsertStatement;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+
+/** Entry in the database from its creation until the first copy is complete, so that a restart does not serve a part of it. */
+public final class JoiningMark {
+
+    private JoiningMark() {}
+
+    /** Marks a database that is given seed nodes for the first time. Call it before that is recorded. */
+    public static void setIfNew(Connection connection) throws SQLException {
+        if (!InsertStatement.isClustered(connection)) {
+            try (PreparedStatement insert = connection.prepareStatement(
+                    "INSERT INTO __corrosion_meta (name, value) VALUES ('joining', 1) ON CONFLICT DO NOTHING")) {
+                insert.executeUpdate();
+            }
+        }
+    }
+
+    public static boolean isSet(Connection connection) throws SQLException {
+        try (PreparedStatement select =
+                        connection.prepareStatement("SELECT 1 FROM __corrosion_meta WHERE name = 'joining'");
+                ResultSet row = select.executeQuery()) {
+            return row.next();
+        }
+    }
+
+    /** Removes the mark, and returns whether there was one. */
+    public static boolean clear(Connection connection) throws SQLException {
+        try (PreparedStatement delete =
+                connection.prepareStatement("DELETE FROM __corrosion_meta WHERE name = 'joining'")) {
+            return delete.executeUpdate() > 0;
+        }
+    }
+}

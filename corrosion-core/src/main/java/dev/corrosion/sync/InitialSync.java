@@ -1,0 +1,182 @@
+package dev.corrosion.sync;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.protocol.SyncPhase;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a node that has started is synced, and whether it may answer clients before that.
+ *
+ * <p>A node is synced when it has what its sources had at the first comparison with each. Later comparisons do not raise this
+ * goal, since it would move for as long as anybody writes. A source is a peer that is {@link SyncPhase#COMPLETE}. If
+ * there is none, new nodes begin a cluster together once all seed nodes are among them, or the timeout is over.
+ *
+ * <p>Not thread-safe. Time is in nanoseconds of any origin.
+ */
+public final class InitialSync {
+
+    /** Time for which a new node looks for a source, unless it was told to wait. */
+    public static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The same, if it knows that a cluster exists. */
+    public static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(30);
+
+    /** More than one, since a source may lag, or be an empty node of a version that does not say so. */
+    private static final int SOURCES = 2;
+
+    /** State of the database at the start. */
+    public enum Start {
+        /** It has been in a cluster. */
+        MEMBER,
+        /** It has not been in a cluster, and expects none: it has no seed nodes, or has given up on them before. */
+        ALONE,
+        /** It is new, or its first copy was interrupted. */
+        JOINING
+    }
+
+    /**
+     * What the other components know at one moment.
+     *
+     * @param members other members that are alive or suspect
+     * @param hasAllSeeds whether each seed node is among them, or is this node
+     * @param refused whether this node and a seed node refuse each other
+     * @param snapshot whether a snapshot is being fetched or installed
+     * @param expectsRows whether rows of applied versions are about to become visible
+     */
+    public record Facts(
+            Set<ActorId> members, boolean hasAllSeeds, boolean refused, boolean snapshot, boolean expectsRows) {}
+
+    private record Goal(SyncPhase phase, Map<ActorId, RangeSet> missing) {
+        boolean isSource() {
+            return phase == SyncPhase.COMPLETE;
+        }
+    }
+
+    private final Start start;
+    private final @Nullable Duration timeout;
+    private final Map<ActorId, Goal> goals = new LinkedHashMap<>();
+
+    /** Start of the search: when the node started, or was last receiving data. */
+    private long since;
+
+    private boolean metSource;
+    private boolean copying;
+    private boolean waiting;
+    private boolean available;
+    private boolean synced;
+
+    /** @param timeout how long to look for a source if the node was told to wait until it is synced; otherwise null */
+    public InitialSync(Start start, @Nullable Duration timeout, long now) {
+        this.start = start;
+        this.timeout = timeout;
+        this.since = now;
+        this.waiting = start == Start.JOINING || timeout != null;
+        this.available = !waiting;
+    }
+
+    /** Records a comparison, with the versions that the peer has and this node lacks. */
+    public void compared(ActorId peer, SyncPhase phase, Map<ActorId, RangeSet> lacking) {
+        Goal known = goals.get(peer);
+        if (known != null && known.phase() == phase) {
+            // The peer no longer has versions of actors that the cluster has forgotten.
+            VersionSets.subtract(known.missing(), VersionSets.minus(known.missing(), lacking));
+        } else if (sources().size() < SOURCES || (known != null && known.isSource())) {
+            goals.put(peer, new Goal(phase, new TreeMap<>(lacking)));
+        }
+        metSource |= phase == SyncPhase.COMPLETE;
+    }
+
+    /** Removes versions from the goal: those of each actor that are applied, or that this node refuses. */
+    public void received(Function<ActorId, RangeSet> versions) {
+        for (Goal goal : goals.values()) {
+            goal.missing().replaceAll((actor, missing) -> missing.minus(versions.apply(actor)));
+            goal.missing().values().removeIf(RangeSet::isEmpty);
+        }
+    }
+
+    /** Decides anew. */
+    public void update(Facts facts, long now) {
+        if (synced) {
+            return;
+        }
+        goals.keySet().retainAll(facts.members());
+        copying = facts.snapshot() || missing() > 0 || (facts.expectsRows() && !goals.isEmpty());
+        if (copying && waiting) {
+            since = now;
+        }
+        boolean comparedAll = goals.size() == facts.members().size();
+        boolean hasCluster = metSource
+                || !comparedAll
+                || facts.refused()
+                || goals.values().stream().anyMatch(goal -> goal.phase() == SyncPhase.COPYING);
+        boolean expired = !copying && isExpired(hasCluster, now - since);
+        int sources = sources().size();
+        if (sources > 0) {
+            synced = !copying
+                    && (sources == SOURCES
+                            || comparedAll
+                            || start == Start.MEMBER
+                            || now - since >= SEARCH_TIMEOUT.toNanos());
+        } else if (comparedAll && !goals.isEmpty()) {
+            synced = !copying && (start != Start.JOINING || expired || (!hasCluster && facts.hasAllSeeds()));
+        }
+        waiting &= !synced && !expired;
+        available = !waiting && !(start != Start.MEMBER && facts.snapshot());
+    }
+
+    /** A new node that was told to wait never gives up on a cluster that exists: it would replace a node that has the data. */
+    private boolean isExpired(boolean hasCluster, long elapsed) {
+        if (timeout != null) {
+            return elapsed >= timeout.toNanos() && !(hasCluster && start == Start.JOINING);
+        }
+        return elapsed >= (hasCluster ? SOURCE_TIMEOUT : SEARCH_TIMEOUT).toNanos();
+    }
+
+    private List<Goal> sources() {
+        return goals.values().stream().filter(Goal::isSource).toList();
+    }
+
+    /** Returns the number of versions up to the goal. */
+    public long missing() {
+        List<Goal> sources = sources();
+        Map<ActorId, RangeSet> missing = new TreeMap<>();
+        for (Goal goal : sources.isEmpty() ? goals.values() : sources) {
+            VersionSets.add(missing, goal.missing());
+        }
+        return VersionSets.size(missing);
+    }
+
+    /** Returns the phase that this node tells others. */
+    public SyncPhase phase() {
+        if (synced || start == Start.MEMBER) {
+            return SyncPhase.COMPLETE;
+        }
+        if (metSource) {
+            return SyncPhase.COPYING;
+        }
+        return start == Start.ALONE ? SyncPhase.COMPLETE : SyncPhase.SEARCHING;
+    }
+
+    /** Returns whether the node is receiving data that it needs to be synced. */
+    public boolean isCopying() {
+        return copying;
+    }
+
+    /** Returns whether the node may answer clients. */
+    public boolean isAvailable() {
+        return available;
+    }
+
+    /** Returns whether the goal was reached. It stays true. */
+    public boolean isSynced() {
+        return synced;
+    }
+}
