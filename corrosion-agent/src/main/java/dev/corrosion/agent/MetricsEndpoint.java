@@ -46,6 +46,11 @@ final class MetricsEndpoint implements ApiExtension, AutoCloseable {
     }
 
     @Override
+    public boolean needsData(String method, String path) {
+        return false;
+    }
+
+    @Override
     public ApiResponse answer(Call call) {
         if (!call.path().equals(PATH)) {
             throw ApiException.notFound("no such path: " + call.path());

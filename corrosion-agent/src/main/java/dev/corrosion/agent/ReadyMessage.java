@@ -2,15 +2,20 @@ package dev.corrosion.agent;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.http.autoconfigure.HttpServerLifecycle;
+import java.time.Duration;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
+import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Schedulers;
 
 /** Logs how to use the agent when it is ready. */
 class ReadyMessage {
+
+    private static final Duration POLL = Duration.ofMillis(20);
 
     private static final Logger log = LoggerFactory.getLogger(ReadyMessage.class);
 
@@ -26,12 +31,21 @@ class ReadyMessage {
 
     @EventListener
     void ready(ApplicationReadyEvent event) {
+        Flux.interval(Duration.ZERO, POLL, Schedulers.boundedElastic())
+                .filter(tick -> corrosion.unavailable().isEmpty())
+                .next()
+                .filter(tick -> server.isRunning())
+                .subscribe(
+                        tick -> log(Objects.requireNonNull(event.getTimeTaken()).plus(POLL.multipliedBy(tick))));
+    }
+
+    private void log(Duration taken) {
         String scheme = environment.containsProperty("corrosion.http.ssl.bundle") ? "https" : "http";
         String address =
                 scheme + "://" + environment.getProperty("corrosion.http.host", "127.0.0.1") + ":" + server.port();
         log.info(
                 "Agent ready after {} ms. Applications: corrosion.agent={}. Command line: corrosion --agent {} status",
-                Objects.requireNonNull(event.getTimeTaken()).toMillis(),
+                taken.toMillis(),
                 address,
                 address);
         if (environment.getProperty("corrosion.console.enabled", Boolean.class, false)) {

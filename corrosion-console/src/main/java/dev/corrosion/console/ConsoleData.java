@@ -8,6 +8,7 @@ import dev.corrosion.http.ApiResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.boot.json.JsonWriter;
@@ -19,6 +20,9 @@ final class ConsoleData implements ApiExtension {
 
     private static final String ROOT = "/api/";
     private static final int OK = 200;
+
+    /** Views and operations that do not depend on replicated rows. */
+    private static final Set<String> OF_THE_NODE = Set.of("node", "members", "subscriptions", "rejoin");
 
     private final Map<String, Function<Call, Fields>> views;
     private final Map<String, Function<Call, Fields>> changes;
@@ -53,6 +57,11 @@ final class ConsoleData implements ApiExtension {
     @Override
     public List<String> roots() {
         return List.of(ROOT);
+    }
+
+    @Override
+    public boolean needsData(String method, String path) {
+        return !OF_THE_NODE.contains(path.substring(ROOT.length()));
     }
 
     @Override

@@ -49,7 +49,11 @@ final class NodeView {
                 .with("versions", status.membersBySoftware())
                 .with("missing", status.missingVersions())
                 .with("lagMillis", activity.replicationLag().toNanos() / MILLIS)
-                .with("synced", activity.sync().synced() || status.members().isEmpty())
+                .with(
+                        "synced",
+                        activity.sync().synced()
+                                || (status.members().isEmpty()
+                                        && status.unavailable().isEmpty()))
                 .with("lastSync", activity.sync().last().map(Object::toString).orElse(null))
                 .with("subscriptions", status.subscriptions().size())
                 .with("attention", Attention.of(status, services))

@@ -2,7 +2,7 @@ package dev.corrosion.protocol;
 
 /** How far a node is with its first copy of the cluster's data. */
 public enum SyncPhase {
-    /** It has the data, or has had it in an earlier run. Nodes that do not tell their phase count as such. */
+    /** It has the data, had it in an earlier run, or is the first node. Nodes that do not tell their phase count as such. */
     COMPLETE,
     /** It is new, and has met a member with data. */
     COPYING,

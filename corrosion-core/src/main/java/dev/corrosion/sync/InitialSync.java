@@ -162,7 +162,7 @@ public final class InitialSync {
         if (metSource) {
             return SyncPhase.COPYING;
         }
-        return start == Start.ALONE ? SyncPhase.COMPLETE : SyncPhase.SEARCHING;
+        return start == Start.ALONE || !waiting ? SyncPhase.COMPLETE : SyncPhase.SEARCHING;
     }
 
     /** Returns whether the node is receiving data that it needs to be synced. */

@@ -229,6 +229,6 @@ class RolloutTest {
     }
 
     private static boolean isAvailable(Machine machine) {
-        return sync(machine).unavailable().isEmpty();
+        return machine.process().node().unavailable().isEmpty();
     }
 }

@@ -197,6 +197,7 @@ class WholeRowsTest {
 
         withheld.clear();
         awaitRows("lines", 1, 7);
+        run(1);
         assertThat(status().warnings()).isEmpty();
     }
 

@@ -3,6 +3,7 @@ package dev.corrosion.discovery;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.spring.LiveStreams;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -15,17 +16,21 @@ import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Live service catalogue. Lookups read an in-memory snapshot, so they never block and keep working while all other
+ * Live service catalogue. Lookups read an in-memory snapshot, so they do not block and keep working while all other
  * nodes are unreachable.
  *
  * <p>The snapshot is read once on construction and then updated by subscriptions to the tables {@code services} and
  * {@code checks} and the view {@code corrosion_members}. If a subscription fails, the last snapshot is kept and the
  * subscription is retried.
+ *
+ * <p>There is no snapshot while a node that has just started is {@linkplain Corrosion#unavailable unavailable}. Meanwhile streams
+ * and listeners get nothing, and lookups wait as {@link #whenLoaded} does. On a thread that must not block, they fail at once.
  *
  * <p>Thread-safe.
  */
@@ -33,6 +38,11 @@ public final class CorrosionDiscovery implements AutoCloseable {
 
     /** Maximum number of listeners added by {@link #addListener}; each uses one thread. */
     public static final int MAX_LISTENERS = 256;
+
+    /** Longer than the first node of a cluster looks for others by default. */
+    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration LOAD_POLL = Duration.ofMillis(20);
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionDiscovery.class);
 
@@ -44,7 +54,8 @@ public final class CorrosionDiscovery implements AutoCloseable {
     private final List<Consumer<ServiceChangedEvent>> immediateListeners = new CopyOnWriteArrayList<>();
     private final InstanceListeners listeners = new InstanceListeners(MAX_LISTENERS);
     private final Disposable subscription;
-    private volatile ServiceCatalog catalog;
+    private volatile ServiceCatalog catalog = ServiceCatalog.EMPTY;
+    private volatile boolean loaded;
     private volatile @Nullable Throwable failure;
 
     /** Whether the current failure has been logged as a warning. */
@@ -61,14 +72,53 @@ public final class CorrosionDiscovery implements AutoCloseable {
         this.liveStreams = liveStreams;
         this.options = options;
         this.feed = new CatalogFeed(corrosion, options);
-        this.catalog = feed.read();
-        catalogs.tryEmitNext(catalog).orThrow();
-        this.subscription = feed.follow(() -> catalog, this::onFailure).subscribe(this::update);
+        Flux<ServiceCatalog> updates = feed.follow(() -> catalog, this::onFailure);
+        if (corrosion.unavailable().isEmpty()) {
+            update(feed.read());
+        } else {
+            updates = updates.delaySubscription(Flux.interval(LOAD_POLL, Schedulers.boundedElastic())
+                    .filter(tick -> corrosion.unavailable().isEmpty()));
+        }
+        this.subscription = updates.subscribe(this::update);
+    }
+
+    /** Returns whether the snapshot exists, so that lookups answer at once. It stays true. */
+    public boolean isLoaded() {
+        return loaded;
+    }
+
+    /** Completes when the snapshot exists. Signals a {@link CorrosionException} with the reason if that takes more than 10 s. */
+    public Mono<Void> whenLoaded() {
+        return loaded
+                ? Mono.empty()
+                : snapshots(Schedulers.boundedElastic())
+                        .next()
+                        .timeout(LOAD_TIMEOUT, Mono.empty())
+                        .switchIfEmpty(Mono.error(this::notLoaded))
+                        .then();
+    }
+
+    private ServiceCatalog awaitCatalog() {
+        if (!loaded) {
+            if (Schedulers.isInNonBlockingThread()) {
+                throw notLoaded();
+            }
+            whenLoaded().block();
+        }
+        return catalog;
+    }
+
+    private CorrosionException notLoaded() {
+        return new CorrosionException(
+                "The service catalogue is unavailable, because "
+                        + corrosion.unavailable().orElse("it has not been read yet")
+                        + ". With corrosion.readiness.wait-for=synced, the application waits for it before it accepts traffic",
+                failure);
     }
 
     /** Returns the names of all services with callable instances, sorted. */
     public List<String> services() {
-        return catalog.serviceNames();
+        return awaitCatalog().serviceNames();
     }
 
     /**
@@ -76,7 +126,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
      * object until it changes.
      */
     public List<ServiceInstance> instances(String serviceId) {
-        return catalog.instances(serviceId);
+        return awaitCatalog().instances(serviceId);
     }
 
     /**
@@ -84,7 +134,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
      * {@link Standing#KEPT}. Does not apply the configured query tags.
      */
     public List<ServiceInstance> instances(String serviceId, InstanceFilter filter) {
-        return select(catalog, serviceId, filter);
+        return select(awaitCatalog(), serviceId, filter);
     }
 
     /**
@@ -93,6 +143,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
      * @throws CorrosionException if the query fails or does not select all columns
      */
     public List<CorrosionServiceInstance> instances(InstanceQuery query) {
+        awaitCatalog();
         return feed.instances(corrosion.query(query.statement(options.namespace())));
     }
 
@@ -119,6 +170,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
     public Flux<List<CorrosionServiceInstance>> watch(InstanceQuery query) {
         return liveStreams.untilStop(corrosion
                 .live(query.statement(options.namespace()))
+                .delaySubscription(catalogs.asFlux())
                 .onBackpressureLatest()
                 .publishOn(Schedulers.boundedElastic(), 1)
                 .map(feed::instances)
@@ -189,6 +241,9 @@ public final class CorrosionDiscovery implements AutoCloseable {
 
     /** Throws an exception with the cause if the snapshot is not being updated. */
     void probe() {
+        if (!loaded) {
+            throw notLoaded();
+        }
         Throwable cause = failure;
         if (cause != null) {
             throw new CorrosionException("The service catalogue is not being updated: " + cause.getMessage(), cause);
@@ -251,8 +306,9 @@ public final class CorrosionDiscovery implements AutoCloseable {
             warned = false;
         }
         ServiceCatalog before = catalog;
-        if (now != before) {
+        if (now != before || !loaded) {
             catalog = now;
+            loaded = true;
             if (!immediateListeners.isEmpty()) {
                 now.changesSince(before).forEach(this::notifyImmediateListeners);
             }

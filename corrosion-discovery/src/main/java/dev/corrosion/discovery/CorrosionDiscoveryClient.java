@@ -5,7 +5,7 @@ import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** {@link DiscoveryClient} that reads the in-memory snapshot of {@link CorrosionDiscovery}, so it never blocks. */
+/** {@link DiscoveryClient} that reads the in-memory snapshot of {@link CorrosionDiscovery}, and blocks only until there is one. */
 public final class CorrosionDiscoveryClient implements DiscoveryClient {
 
     private final CorrosionDiscovery discovery;

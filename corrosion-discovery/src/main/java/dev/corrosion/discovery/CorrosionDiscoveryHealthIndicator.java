@@ -22,7 +22,10 @@ public final class CorrosionDiscoveryHealthIndicator implements DiscoveryHealthI
 
     @Override
     public Health health() {
-        Health.Builder health = Health.up().withDetail("services", discovery.services());
+        Health.Builder health = Health.up();
+        if (discovery.isLoaded()) {
+            health.withDetail("services", discovery.services());
+        }
         try {
             discovery.probe();
         } catch (RuntimeException e) {

@@ -26,12 +26,12 @@ public final class CorrosionReactiveDiscoveryClient implements ReactiveDiscovery
 
     @Override
     public Flux<ServiceInstance> getInstances(String serviceId) {
-        return Flux.defer(() -> Flux.fromIterable(discovery.instances(serviceId)));
+        return discovery.whenLoaded().thenMany(Flux.defer(() -> Flux.fromIterable(discovery.instances(serviceId))));
     }
 
     @Override
     public Flux<String> getServices() {
-        return Flux.defer(() -> Flux.fromIterable(discovery.services()));
+        return discovery.whenLoaded().thenMany(Flux.defer(() -> Flux.fromIterable(discovery.services())));
     }
 
     /** Signals an error if the snapshot is not being updated. */

@@ -15,6 +15,14 @@ public interface ApiExtension {
     List<String> roots();
 
     /**
+     * Returns whether a request needs the data of the cluster, and so gets status 503 while the node is {@linkplain
+     * dev.corrosion.Corrosion#unavailable unavailable}. Must not block.
+     */
+    default boolean needsData(String method, String path) {
+        return true;
+    }
+
+    /**
      * Handles a request. Called on a worker thread, which may block on the database.
      *
      * @throws ApiException with the status and message of the error response. Of other exceptions, an {@link

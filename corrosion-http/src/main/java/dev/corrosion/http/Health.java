@@ -5,11 +5,13 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.http.AccessToken.Scope;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * {@code GET /v1/health}: reports whether the node works, and whether its replication backlog is below the thresholds of the
+ * {@code GET /v1/health}: reports whether the node works and has its data, and whether its replication backlog is below the thresholds of the
  * request. A node without peers or without traffic is healthy.
  */
 final class Health implements Endpoint {
@@ -70,8 +72,9 @@ final class Health implements Endpoint {
     }
 
     private static ApiResponse answer(NodeStatus status, Thresholds allowed) {
-        if (!status.problems().isEmpty()) {
-            String problems = String.join("; ", status.problems());
+        String problems = Stream.concat(status.problems().stream(), status.unavailable().stream())
+                .collect(Collectors.joining("; "));
+        if (!problems.isEmpty()) {
             return Responses.json(allowed.failureStatus(), json -> json.writeStringProperty("error", problems));
         }
         long gaps = status.missingVersions();

@@ -26,6 +26,7 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
     public static final String ROOT = "/v1/";
 
     private static final String SUBSCRIPTIONS = ROOT + "subscriptions";
+    private static final String READY = ROOT + "ready";
     private static final String UPDATES = ROOT + "updates/";
 
     /** Maximum number of concurrent requests that read the state of the whole node or count rows. */
@@ -37,8 +38,15 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
     /** For requests that acquire their permit themselves. */
     private static final Gate UNBOUNDED = new Gate(Integer.MAX_VALUE, "");
 
-    private record Route(String method, Gate gate, BiFunction<ApiRequest, Caller, Mono<ApiResponse>> endpoint) {}
+    private record Route(
+            String method, Gate gate, BiFunction<ApiRequest, Caller, Mono<ApiResponse>> endpoint, boolean needsData) {
 
+        Route(String method, Gate gate, BiFunction<ApiRequest, Caller, Mono<ApiResponse>> endpoint) {
+            this(method, gate, endpoint, true);
+        }
+    }
+
+    private final Corrosion corrosion;
     private final Authorization authenticator;
     private final Workers workers;
     private final Map<String, Route> routes;
@@ -66,6 +74,7 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
      * @param corrosion the node; it is not closed with the API
      */
     public HttpApi(Corrosion corrosion, HttpApiOptions options, List<ApiExtension> extensions, List<ApiMount> mounts) {
+        this.corrosion = corrosion;
         this.extensions = List.copyOf(extensions);
         this.mounts = List.copyOf(mounts);
         limits = options.limits();
@@ -87,7 +96,7 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
                 SUBSCRIPTIONS,
                 new Route("POST", requests, subscriptions::subscribe),
                 ROOT + "health",
-                new Route("GET", expensive, new Health(corrosion, workers)::handle),
+                new Route("GET", expensive, new Health(corrosion, workers)::handle, false),
                 ROOT + "table_stats",
                 new Route("POST", expensive, new TableStats(corrosion, workers, limits)::handle));
     }
@@ -109,10 +118,16 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
             }
         }
         return Mono.defer(() -> {
+                    if (request.path().equals(READY)) {
+                        return Mono.just(ready(request));
+                    }
                     Caller caller = authenticator.caller(request);
                     Route route = route(request.method(), request.path());
                     if (!route.method().equals(request.method())) {
                         throw ApiException.methodNotAllowed(route.method());
+                    }
+                    if (route.needsData()) {
+                        requireAvailable();
                     }
                     Gate.Place permit = route.gate().enter();
                     return route.endpoint().apply(request, caller).doFinally(signal -> permit.close());
@@ -124,10 +139,30 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
      * Begins the session of a client that uses this node as its agent. The server has accepted its request to upgrade the
      * connection.
      *
-     * @throws ApiException if the client lacks a valid token
+     * @throws ApiException if the client lacks a valid token, or the node is unavailable and the client wants more than its status
      */
     public ClientSession openSession(ApiRequest request, ClientSession.Output output) {
-        return sessions.open(authenticator.caller(request), output);
+        Caller caller = authenticator.caller(request);
+        if (!Boolean.parseBoolean(request.header("corrosion-diagnostics"))) {
+            requireAvailable();
+        }
+        return sessions.open(caller, output);
+    }
+
+    private void requireAvailable() {
+        corrosion.unavailable().ifPresent(reason -> {
+            throw ApiException.overloaded(reason);
+        });
+    }
+
+    /** Answers probes. They cannot send a token, so the answer has no details. */
+    private ApiResponse ready(ApiRequest request) {
+        if (!request.method().equals("GET")) {
+            throw ApiException.methodNotAllowed("GET");
+        }
+        boolean ready = corrosion.unavailable().isEmpty();
+        return Responses.json(
+                ready ? 200 : ApiException.UNAVAILABLE, json -> json.writeBooleanProperty("ready", ready));
     }
 
     /** Returns the response to a request that was refused. */
@@ -154,7 +189,11 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
         }
         for (ApiExtension extension : extensions) {
             if (extension.roots().stream().anyMatch(path::startsWith)) {
-                return new Route(method, UNBOUNDED, (request, caller) -> extended(extension, request, caller));
+                return new Route(
+                        method,
+                        UNBOUNDED,
+                        (request, caller) -> extended(extension, request, caller),
+                        extension.needsData(method, path));
             }
         }
         throw ApiException.notFound("no such path: " + path);

@@ -75,6 +75,12 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
         return List.of(AGENT, ROOT + "catalog/", ROOT + "health/", ROOT + "status/", KEYS);
     }
 
+    /** Registrations and their checks belong to this node, as to an agent of Consul that has no leader. */
+    @Override
+    public boolean needsData(String method, String path) {
+        return !path.startsWith("/v1/agent/");
+    }
+
     @Override
     public ApiResponse answer(Call call) {
         return Objects.requireNonNull(answerLater(call).block());

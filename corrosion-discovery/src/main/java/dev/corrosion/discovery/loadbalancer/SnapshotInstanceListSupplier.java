@@ -24,6 +24,6 @@ final class SnapshotInstanceListSupplier implements ServiceInstanceListSupplier 
 
     @Override
     public Flux<List<ServiceInstance>> get() {
-        return Flux.defer(() -> Flux.just(discovery.instances(serviceId)));
+        return discovery.whenLoaded().thenMany(Flux.defer(() -> Flux.just(discovery.instances(serviceId))));
     }
 }

@@ -41,7 +41,7 @@ public final class DnsServerLifecycle implements SmartLifecycle {
         }
         CatalogFollower followed = new CatalogFollower(corrosion, discovery, options.zone());
         try {
-            server = DnsServer.start(followed::zone, options.server(), counts);
+            server = DnsServer.start(followed::zone, followed::isAvailable, options.server(), counts);
         } catch (RuntimeException e) {
             followed.close();
             throw e;

@@ -44,20 +44,27 @@ public final class CatalogFollower implements AutoCloseable {
                 CASE c.state WHEN 'ALIVE' THEN 0 WHEN 'SUSPECT' THEN 1 ELSE 2 END AS rank
             FROM corrosion_members c LEFT JOIN machines m ON m.node_id = c.id WHERE c.state <> 'LEFT'""");
 
+    private final Corrosion corrosion;
     private final HostNames hosts;
     private final ZoneUpdater updater;
     private final Disposable.Composite subscriptions = Disposables.composite();
+    private volatile boolean hasServices;
+    private volatile boolean hasNodes;
 
     /** Reads the catalogue and starts to follow its changes. Blocks while SQLite runs the query. */
     public CatalogFollower(Corrosion corrosion, CorrosionDiscovery discovery, ZoneOptions options) {
+        this.corrosion = corrosion;
         this.hosts = new HostNames(InetAddress::getAllByName, host -> updater().hostChanged(host));
         this.updater = new ZoneUpdater(options, hosts, Clock.systemUTC());
-        updateNodes(corrosion.query(NODES));
-        updateServices(Objects.requireNonNull(discovery.catalogs().blockFirst()));
+        if (discovery.isLoaded()) {
+            updateNodes(corrosion.query(NODES));
+            updateServices(Objects.requireNonNull(discovery.catalogs().blockFirst()));
+        }
         follow("services", discovery.catalogs().doOnNext(this::updateServices));
         follow(
                 "nodes",
                 Flux.defer(() -> corrosion.live(NODES))
+                        .delaySubscription(discovery.catalogs())
                         .publishOn(Schedulers.boundedElastic(), 1)
                         .doOnNext(this::updateNodes));
         subscriptions.add(Flux.interval(HOST_INTERVAL, Schedulers.boundedElastic())
@@ -77,6 +84,11 @@ public final class CatalogFollower implements AutoCloseable {
                 .subscribe());
     }
 
+    /** Returns whether the zone has the data of the cluster, so that a name that it lacks does not exist. */
+    public boolean isAvailable() {
+        return hasServices && hasNodes && corrosion.unavailable().isEmpty();
+    }
+
     /** Returns the latest zone. */
     public Zone zone() {
         return updater.zone();
@@ -84,11 +96,13 @@ public final class CatalogFollower implements AutoCloseable {
 
     private void updateServices(Map<String, CatalogService> services) {
         updater.services(services);
+        hasServices = true;
         hosts.need(updater.hostNames());
     }
 
     private void updateNodes(List<Row> rows) {
         updater.nodes(rows.stream().map(CatalogFollower::node).toList());
+        hasNodes = true;
         hosts.need(updater.hostNames());
     }
 

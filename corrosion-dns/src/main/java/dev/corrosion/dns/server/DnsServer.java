@@ -16,6 +16,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Answers DNS queries by UDP and TCP on the same port. */
@@ -44,9 +45,15 @@ public final class DnsServer implements AutoCloseable {
      * @throws CorrosionException if the address cannot be bound
      */
     public static DnsServer start(Supplier<Zone> zones, DnsServerOptions options, ResponseCounts counts) {
+        return start(zones, () -> true, options, counts);
+    }
+
+    /** Starts a server that answers SERVFAIL for the names of the zone while that is not available. */
+    public static DnsServer start(
+            Supplier<Zone> zones, BooleanSupplier available, DnsServerOptions options, ResponseCounts counts) {
         EventLoopGroup eventLoop = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("corrosion-dns", true), NioIoHandler.newFactory());
-        Responder responder = new Responder(zones, new SplittableRandom(), counts);
+        Responder responder = new Responder(zones, available, new SplittableRandom(), counts);
         Forwarder forwarder = new Forwarder(eventLoop, options.forward(), options.forwardTimeout(), counts);
         ServerBootstrap tcp = new ServerBootstrap()
                 .group(eventLoop)

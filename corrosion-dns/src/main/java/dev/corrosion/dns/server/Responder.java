@@ -9,6 +9,7 @@ import dev.corrosion.dns.zone.RecordSet;
 import dev.corrosion.dns.zone.Zone;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ final class Responder {
     private static final int OWNER_BYTES = 2;
 
     private final Supplier<Zone> zones;
+    private final BooleanSupplier available;
     private final RandomGenerator random;
     private final ResponseCounts counts;
 
@@ -31,7 +33,8 @@ final class Responder {
 
     private int[] offsets = new int[64];
 
-    Responder(Supplier<Zone> zones, RandomGenerator random, ResponseCounts counts) {
+    Responder(Supplier<Zone> zones, BooleanSupplier available, RandomGenerator random, ResponseCounts counts) {
+        this.available = available;
         this.zones = zones;
         this.random = random;
         this.counts = counts;
@@ -57,8 +60,13 @@ final class Responder {
             finish(new ResponseWriter(out, query, limits.bytes()), limits, query.problem());
             return true;
         }
+        boolean known = available.getAsBoolean(); // before the zone, which may be loaded in between
         Zone zone = zones.get();
         boolean inZone = query.dnsClass() == RecordType.INTERNET || query.dnsClass() == RecordType.ANY;
+        if (!known && inZone && (zone.contains(query.labels()) || query.type() == RecordType.PTR)) {
+            finish(new ResponseWriter(out, query, limits.bytes()), limits, ResponseCode.SERVER_FAILURE);
+            return true;
+        }
         if (inZone && zone.contains(query.labels())) {
             respond(query, limits, zone, new ResponseWriter(out, query, limits.bytes()));
             return true;

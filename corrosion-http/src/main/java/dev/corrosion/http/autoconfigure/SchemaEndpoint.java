@@ -29,6 +29,11 @@ final class SchemaEndpoint implements ApiExtension {
     }
 
     @Override
+    public boolean needsData(String method, String path) {
+        return false;
+    }
+
+    @Override
     public ApiResponse answer(Call call) {
         if (!call.path().equals(PATH)) {
             throw ApiException.notFound("no such path: " + call.path());

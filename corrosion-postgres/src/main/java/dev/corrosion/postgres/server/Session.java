@@ -90,6 +90,12 @@ final class Session implements Runnable {
             sessions.cancel(request.processId(), request.secret());
             return;
         }
+        if (backend.corrosion().unavailable().isPresent()) {
+            // Before authentication, where pg_isready and drivers with several hosts expect it.
+            throw new FatalException(
+                    "57P03",
+                    "the database system is starting up: this node is not synced yet; corrosion status shows the progress");
+        }
         if (!sessions.enter()) {
             throw new FatalException(
                     "53300",

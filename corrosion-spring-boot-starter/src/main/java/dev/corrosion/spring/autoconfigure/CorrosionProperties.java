@@ -493,7 +493,7 @@ public record CorrosionProperties(
      * Condition for accepting traffic.
      *
      * @param waitFor Condition that has to be met before the application accepts traffic.
-     * @param timeout Maximum time to wait for the condition.
+     * @param timeout Maximum time to wait for the condition. The time in which data is being copied does not count.
      * @param failOnTimeout Whether the application fails to start if the condition is not met in time. If false, it
      *     accepts traffic with the data that it has.
      */
@@ -508,7 +508,7 @@ public record CorrosionProperties(
             NOTHING,
             /** At least one other member is present. */
             JOINED,
-            /** At least one other member is present, and this node has all versions that its first peer had. */
+            /** This node has the data of the cluster. Until then, its ports refuse clients, too. */
             SYNCED
         }
     }

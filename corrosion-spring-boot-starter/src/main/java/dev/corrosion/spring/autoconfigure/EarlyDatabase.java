@@ -3,6 +3,7 @@ package dev.corrosion.spring.autoconfigure;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.NodeActivity;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ public final class EarlyDatabase {
 
     private static final int BUSY_TIMEOUT_MILLIS = 5_000;
 
+    private static final Duration GRACE = Duration.ofSeconds(1);
     private static final Duration POLL = Duration.ofMillis(50);
 
     private static final String TABLE = "SELECT 1 FROM sqlite_schema WHERE type IN ('table', 'view') AND name = ?";
@@ -114,6 +116,7 @@ public final class EarlyDatabase {
      * again later. Changes to tables that are not declared in the options are kept in the database until the tables are
      * declared.
      *
+     * @param timeout how long to wait while no data arrives
      * @return whether the node has received the data; also true without seed nodes, because the node is then the first
      *     or the only one
      * @throws CorrosionException if the node cannot be opened
@@ -126,14 +129,22 @@ public final class EarlyDatabase {
             if (options.cluster().bootstrap().isEmpty()) {
                 return true;
             }
-            long deadline = System.nanoTime() + timeout.toNanos();
-            while (!node.status().activity().sync().synced()) {
-                if (System.nanoTime() - deadline >= 0) {
+            // New nodes begin a cluster when their own timeout ends, which is often the same.
+            long deadline = System.nanoTime()
+                    + timeout.plus(options.waitForSync() == null ? Duration.ZERO : GRACE)
+                            .toNanos();
+            while (true) {
+                NodeActivity.Sync sync = node.status().activity().sync();
+                if (sync.synced()) {
+                    return true;
+                }
+                if (sync.copying()) {
+                    deadline = System.nanoTime() + timeout.toNanos();
+                } else if (System.nanoTime() - deadline >= 0) {
                     return false;
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
             }
-            return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CorrosionException("Interrupted while waiting for the data of a peer", e);

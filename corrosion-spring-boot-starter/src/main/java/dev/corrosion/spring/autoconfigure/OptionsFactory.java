@@ -58,8 +58,10 @@ final class OptionsFactory {
                 .tombstoneRetention(properties.store().tombstoneRetention())
                 .keepIdentity(properties.store().keepIdentity())
                 .allowDestructiveSchema(properties.schema().allowDestructive());
-        if (properties.readiness().waitFor() == CorrosionProperties.Readiness.WaitFor.SYNCED) { options.waitForSync(properties.readiness().timeout()); }
-files.read(properties.schema().locations()).forEach(options::schema);
+        if (properties.readiness().waitFor() == CorrosionProperties.Readiness.WaitFor.SYNCED) {
+            options.waitForSync(properties.readiness().timeout());
+        }
+        files.read(properties.schema().locations()).forEach(options::schema);
         contributed.forEach(schema -> options.schema(schema.name(), schema.sql()));
         String bundle = properties.security().bundle();
         if (bundle != null) {

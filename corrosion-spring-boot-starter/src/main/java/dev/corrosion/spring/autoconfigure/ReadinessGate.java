@@ -15,7 +15,8 @@ import org.springframework.boot.ApplicationRunner;
 import org.springframework.core.Ordered;
 
 /**
- * Delays the readiness of the application until the node has joined the cluster or caught up, or the timeout expires.
+ * Delays the readiness of the application until the node has joined the cluster or caught up, or the timeout expires
+ * while no data arrives.
  * It is the first application runner, and Spring Boot accepts traffic only after all runners have completed. Until then
  * the readiness probe fails, the service is not registered, and no other runner reads outdated data.
  */
@@ -48,9 +49,15 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
             return;
         }
         long deadline = System.nanoTime() + readiness.timeout().toNanos();
-        while (!isReady(corrosion.status())) {
-            if (System.nanoTime() - deadline >= 0) {
-                timedOut(describe(corrosion.status()));
+        for (NodeStatus status = corrosion.status(); !isReady(status); status = corrosion.status()) {
+            boolean needsData = readiness.waitFor() == WaitFor.SYNCED;
+            if (needsData && status.activity().sync().copying()) {
+                deadline = System.nanoTime() + readiness.timeout().toNanos();
+            } else if (System.nanoTime() - deadline >= 0
+                    && (readiness.failOnTimeout()
+                            || !needsData
+                            || status.unavailable().isEmpty())) {
+                timedOut(describe(status));
                 return;
             }
             pause();
@@ -68,9 +75,9 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
 
     private boolean isReady(NodeStatus status) {
         boolean joined = status.members().stream().anyMatch(Member::isPresent);
-        return joined
-                && (readiness.waitFor() == WaitFor.JOINED
-                        || status.activity().sync().synced());
+        return readiness.waitFor() == WaitFor.JOINED
+                ? joined
+                : status.activity().sync().synced();
     }
 
     private void timedOut(String state) {

@@ -209,9 +209,13 @@ final class RestartableCorrosion implements Corrosion, SmartLifecycle {
         return new RestartableDataSource(this, options);
     }
 
-    @Override public Optional<String> unavailable() { Corrosion open = node; return open == null ? Optional.empty() : open.unavailable(); }
+    @Override
+    public Optional<String> unavailable() {
+        Corrosion open = node;
+        return open == null ? Optional.empty() : open.unavailable();
+    }
 
-@Override
+    @Override
     public NodeStatus status() {
         return current().status();
     }
