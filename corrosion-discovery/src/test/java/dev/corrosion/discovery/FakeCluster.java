@@ -49,6 +49,7 @@ public final class FakeCluster implements AutoCloseable {
     private final Map<ActorId, Member> members = new LinkedHashMap<>();
     private final Map<ActorId, String> hosts = new ConcurrentHashMap<>();
     private final Sinks.Many<Long> changed = Sinks.many().replay().latestOrDefault(0L);
+    private volatile Path database = Path.of("none");
     private long version;
     private Instant time = Instant.EPOCH;
     private boolean deferred;
@@ -77,6 +78,11 @@ public final class FakeCluster implements AutoCloseable {
     /** Changes the membership state of a node at the time set by {@link #setTime}. */
     public void state(Corrosion node, Member.State state) {
         member(node.actorId(), state, node.status().startedAt());
+    }
+
+    /** Sets the file that nodes report as their database. */
+    public void setDatabase(Path file) {
+        database = file;
     }
 
     /** Changes the address of a node. */
@@ -303,7 +309,7 @@ public final class FakeCluster implements AutoCloseable {
                     "node",
                     new InetSocketAddress(hosts.getOrDefault(id, "127.0.0.1"), 1),
                     startedAt,
-                    Path.of("none"),
+                    database,
                     0,
                     "development",
                     others(id),

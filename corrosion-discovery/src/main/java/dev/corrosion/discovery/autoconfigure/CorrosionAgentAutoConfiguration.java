@@ -5,14 +5,11 @@ import dev.corrosion.discovery.consul.ConsulAgentApi;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
-import java.time.Clock;
-import java.util.Random;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Auto-configuration of the Consul agent API, by which processes that are not nodes register services. Requires the
@@ -28,7 +25,7 @@ public final class CorrosionAgentAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     ForeignRegistry corrosionForeignRegistry(Corrosion corrosion) {
-        return new ForeignRegistry(corrosion, Schedulers.boundedElastic(), Clock.systemUTC(), new Random());
+        return new ForeignRegistry(corrosion);
     }
 
     @Bean

@@ -7,6 +7,8 @@ import dev.corrosion.discovery.consul.CatalogEntities.Check;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.discovery.foreign.ForeignService;
+import dev.corrosion.discovery.foreign.LocalService;
+import dev.corrosion.discovery.foreign.LocalServices;
 import dev.corrosion.http.ApiException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -26,12 +28,12 @@ final class AgentReadEndpoints {
             "-", "-", "-", new ForeignService.Address("-", 0, "", "", 1, List.of(), Map.of()), false, List.of());
 
     private final Corrosion corrosion;
-    private final ForeignRegistry registry;
+    private final LocalServices local;
     private final ConsulJsonMapper mapper;
 
     AgentReadEndpoints(Corrosion corrosion, ForeignRegistry registry, ConsulJsonMapper mapper) {
         this.corrosion = corrosion;
-        this.registry = registry;
+        this.local = registry.local();
         this.mapper = mapper;
     }
 
@@ -40,11 +42,11 @@ final class AgentReadEndpoints {
      *
      * @param topic first two segments of the path, such as {@code agent/service}
      * @param name rest of the path, or an empty string
-     * @throws ApiException 404 if the path is unknown
+     * @throws ApiException 400 if the path is unknown
      */
     ResponseQuery query(String topic, String name, ReadParameters parameters) {
         if (name.isEmpty() == topic.equals("agent/service")) {
-            throw ApiException.notFound("Unknown path " + parameters.path());
+            throw ConsulAgentApi.unsupported(parameters.path());
         }
         return switch (topic) {
             case "agent/self" -> source -> self(corrosion.status());
@@ -55,7 +57,7 @@ final class AgentReadEndpoints {
             // All nodes accept writes. Clients ask for the leader to find out whether writes are possible.
             case "status/leader" -> source -> address(corrosion.status().address());
             case "status/peers" -> source -> peers(corrosion.status());
-            default -> throw ApiException.notFound("Unknown path " + parameters.path());
+            default -> throw ConsulAgentApi.unsupported(parameters.path());
         };
     }
 
@@ -113,10 +115,11 @@ final class AgentReadEndpoints {
     }
 
     private ResponseQuery services(ReadParameters parameters) {
-        Filter filter = parameters.filter(mapper.registered(SAMPLE));
+        Filter filter = parameters.filter(mapper.registered(new LocalService(SAMPLE, false, "", "")));
         return source -> {
+            reserve(source);
             Map<String, Object> services = new TreeMap<>();
-            registry.services().stream()
+            local.all().stream()
                     .map(mapper::registered)
                     .filter(filter::test)
                     .forEach(service -> services.put(String.valueOf(service.get("ID")), service));
@@ -124,10 +127,14 @@ final class AgentReadEndpoints {
         };
     }
 
+    private void reserve(CatalogSource source) {
+        if (source instanceof LookupMemory.Lease lease) {
+            lease.reserveText(local.size());
+        }
+    }
+
     private Map<String, Object> service(String id) {
-        return registry.services().stream()
-                .filter(service -> service.id().equals(id))
-                .findFirst()
+        return local.find(id)
                 .map(service -> SerializedResponse.hashed(mapper.registered(service)))
                 .orElseThrow(() -> ApiException.notFound("Unknown service '" + id + "' on this node"));
     }
@@ -135,19 +142,22 @@ final class AgentReadEndpoints {
     private ResponseQuery checks(ReadParameters parameters) {
         Filter filter = parameters.filter(mapper.check(Instance.SAMPLE, Check.SAMPLE));
         return source -> {
+            reserve(source);
             String node = corrosion.status().name();
-            Map<String, ForeignService> services = new TreeMap<>();
-            registry.services().forEach(service -> services.put(service.id(), service));
             List<Map<String, Object>> all = new ArrayList<>();
-            services.values().stream()
-                    .filter(ForeignService::maintenance)
-                    .forEach(service -> all.add(mapper.registered(node, service, null)));
-            registry.checks().forEach(state -> {
-                ForeignService service = services.get(state.serviceId());
-                if (service != null) {
-                    all.add(mapper.registered(node, service, state));
+            String reason = local.nodeMaintenance();
+            if (reason != null) {
+                all.add(mapper.check(node, Check.nodeMaintenance(reason)));
+            }
+            for (LocalService entry : local.all()) {
+                ForeignService service = entry.service();
+                if (service.maintenance()) {
+                    all.add(mapper.registered(node, service, Check.maintenance(service.id(), entry.reason())));
                 }
-            });
+                service.checks().stream()
+                        .flatMap(check -> local.check(check.id()).stream())
+                        .forEach(state -> all.add(mapper.registered(node, service, Check.of(state))));
+            }
             Map<String, Object> checks = new TreeMap<>();
             all.stream().filter(filter::test).forEach(check -> checks.put(String.valueOf(check.get("CheckID")), check));
             return checks;

@@ -1,17 +1,23 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.discovery.foreign.CheckStatus;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.discovery.foreign.ForeignService;
+import dev.corrosion.discovery.foreign.LocalService;
+import dev.corrosion.discovery.foreign.LocalServices;
+import dev.corrosion.discovery.foreign.ServiceCheck;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
 import dev.corrosion.http.ApiResponse;
+import dev.corrosion.store.OverloadedException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
 
 /** Handles the write requests of the agent API: {@code PUT} below {@code /v1/agent/}. */
 final class AgentWriteEndpoints {
@@ -20,12 +26,24 @@ final class AgentWriteEndpoints {
 
     private static final Set<String> COMMON_PARAMETERS = Set.of("ns", "namespace", "partition", "ap", "dc");
 
-    private final Corrosion corrosion;
+    /**
+     * Time for which the answer to a change is held back until its rows are written, so that the next lookup shows it. After
+     * that it is answered anyway, as by an agent of Consul that cannot reach its servers.
+     */
+    private static final Duration ROW_PATIENCE = Duration.ofSeconds(1);
+
+    /** The same for a new status of a TTL check; far below the shortest TTL. */
+    private static final Duration STATUS_PATIENCE = Duration.ofMillis(200);
+
+    /** Parsed JSON can take 30 times the memory of its text. */
+    private static final int MAX_BODY = 128 << 10;
+
+    private final LocalServices local;
     private final ForeignRegistry registry;
     private final ReadParameters.Defaults defaults;
 
-    AgentWriteEndpoints(Corrosion corrosion, ForeignRegistry registry, ReadParameters.Defaults defaults) {
-        this.corrosion = corrosion;
+    AgentWriteEndpoints(ForeignRegistry registry, ReadParameters.Defaults defaults) {
+        this.local = registry.local();
         this.registry = registry;
         this.defaults = defaults;
     }
@@ -40,7 +58,10 @@ final class AgentWriteEndpoints {
      *
      * @param path path below {@code /v1/agent/}
      */
-    ApiResponse handle(Call call, String path) {
+    Mono<ApiResponse> handle(Call call, String path) {
+        if (call.body().length > MAX_BODY) {
+            throw ApiException.badRequest("The body has " + call.body().length + " bytes; the maximum is " + MAX_BODY);
+        }
         String[] parts = path.split("/", 3);
         String id = parts.length > 2 ? parts[2] : "";
         if (parts[0].equals("maintenance")) {
@@ -49,22 +70,22 @@ final class AgentWriteEndpoints {
         return parts[0].equals("service") ? service(call, parts[1], id) : check(call, parts[1], id);
     }
 
-    private ApiResponse service(Call call, String command, String id) {
+    private Mono<ApiResponse> service(Call call, String command, String id) {
         switch (command) {
             case "register" -> {
                 requireKnown(call, "replace-existing-checks");
-                registry.register(ServiceDefinitionParser.parse(
-                        call.text(),
-                        ReadParameters.namespace(call, defaults),
-                        corrosion.status().address().getHostString()));
+                local.register(
+                        ServiceDefinitionParser.parse(call.text(), ReadParameters.namespace(call, defaults), local),
+                        call.query().containsKey("replace-existing-checks")
+                                && ReadParameters.flag(call, "replace-existing-checks"));
                 return done();
             }
             case "deregister" -> {
                 requireKnown(call);
-                return doneOrNotFound(registry.deregister(id), "service", id);
+                return doneOrNotFound(local.deregister(id), "service", id);
             }
             default -> {
-                return doneOrNotFound(registry.maintenance(id, enable(call)), "service", id);
+                return doneOrNotFound(local.maintenance(id, enable(call), reason(call)), "service", id);
             }
         }
     }
@@ -73,30 +94,33 @@ final class AgentWriteEndpoints {
      * Changes all services registered through this node's API. The node's own application is controlled through
      * Spring's actuator endpoint.
      */
-    private ApiResponse maintenance(Call call) {
-        boolean enable = enable(call);
-        registry.services().stream().map(ForeignService::id).forEach(id -> registry.maintenance(id, enable));
+    private Mono<ApiResponse> maintenance(Call call) {
+        local.nodeMaintenance(enable(call), reason(call));
         return done();
     }
 
     private static boolean enable(Call call) {
         requireKnown(call, "enable", "reason");
-        if (!call.query().containsKey("enable")) {
+        if (call.query().getOrDefault("enable", "").isEmpty()) {
             throw ApiException.badRequest("Parameter enable is missing; set ?enable=true or ?enable=false");
         }
         boolean enable = ReadParameters.flag(call, "enable");
-        String reason = call.query().getOrDefault("reason", "");
+        String reason = reason(call);
         if (!reason.isEmpty()) {
-            log.info("Maintenance request {} with enable={}, reason: {}", call.path(), enable, oneLine(reason));
+            log.info("Maintenance request {} with enable={}, reason: {}", call.path(), enable, reason);
         }
         return enable;
     }
 
-    private static String oneLine(String text) {
-        return text.replaceAll("\\p{Cntrl}", " ");
+    private static String reason(Call call) {
+        String text = call.query()
+                .getOrDefault("reason", "")
+                .replaceAll("\\p{Cntrl}", " ")
+                .strip();
+        return text.substring(0, Math.min(text.length(), ServiceCheck.MAX_TEXT));
     }
 
-    private ApiResponse check(Call call, String command, String id) {
+    private Mono<ApiResponse> check(Call call, String command, String id) {
         requireKnown(call, "note");
         String note = call.query().getOrDefault("note", "");
         return switch (command) {
@@ -112,32 +136,46 @@ final class AgentWriteEndpoints {
                 yield report(id, CheckDefinitionParser.status(body.text("Status", "")), body.text("Output", ""));
             }
             case "register" -> register(JsonObject.parse(call.text()));
-            case "deregister" -> doneOrNotFound(registry.removeCheck(id), "check", id);
-            default -> throw ApiException.notFound("Unknown path " + call.path());
+            case "deregister" -> doneOrNotFound(removeCheck(id), "check", id);
+            default -> throw ConsulAgentApi.unsupported(call.path());
         };
+    }
+
+    /** Maintenance appears as a check, and ends with its removal. */
+    private boolean removeCheck(String id) {
+        if (id.equals(CatalogEntities.NODE_MAINTENANCE)) {
+            local.nodeMaintenance(false, "");
+            return true;
+        }
+        return id.startsWith(CatalogEntities.SERVICE_MAINTENANCE)
+                ? local.maintenance(id.substring(CatalogEntities.SERVICE_MAINTENANCE.length()), false, "")
+                : local.removeCheck(id);
     }
 
     /**
      * Adds a check to a registered service. Checks of the node itself are not supported, since membership detects its
      * failure.
      */
-    private ApiResponse register(JsonObject body) {
+    private Mono<ApiResponse> register(JsonObject body) {
         String serviceId = body.text("ServiceID", "");
-        ForeignService service = registry.services().stream()
-                .filter(any -> any.id().equals(serviceId))
-                .findFirst()
-                .orElseThrow(() -> ApiException.notFound("Unknown service '" + serviceId
+        ForeignService service = local.find(serviceId)
+                .map(LocalService::service)
+                .orElseThrow(() -> ApiException.badRequest("Unknown service '" + serviceId
                         + "'; a check must have the ServiceID of a service of this node"));
-        String name = body.text("Name", "service:" + serviceId);
-        registry.addCheck(
-                serviceId,
-                CheckDefinitionParser.parse(
-                        name, body, service.name(), service.address().port()));
-        return done();
+        String name = body.text("Name", "service:" + service.id());
+        ServiceCheck check = CheckDefinitionParser.parse(
+                name, body, service.name(), service.address().port());
+        return doneOrNotFound(local.addCheck(serviceId, check), "service", serviceId);
     }
 
-    private ApiResponse report(String check, CheckStatus status, String output) {
-        return doneOrNotFound(registry.report(check, status, output), "check", check);
+    private Mono<ApiResponse> report(String check, CheckStatus status, String output) {
+        boolean changes =
+                local.check(check).filter(state -> state.status() != status).isPresent();
+        if (!local.report(check, status, output)) {
+            throw unknown("check", check);
+        }
+        Mono<Void> written = changes ? registry.published().onErrorComplete().take(STATUS_PATIENCE) : Mono.empty();
+        return written.thenReturn(ApiResponse.json(200, ""));
     }
 
     private static void requireKnown(Call call, String... others) {
@@ -146,14 +184,24 @@ final class AgentWriteEndpoints {
         ReadParameters.requireKnown(call, known);
     }
 
-    private static ApiResponse doneOrNotFound(boolean found, String type, String id) {
+    private Mono<ApiResponse> doneOrNotFound(boolean found, String type, String id) {
         if (!found) {
-            throw ApiException.notFound("Unknown " + type + " '" + id + "' on this node");
+            throw unknown(type, id);
         }
         return done();
     }
 
-    private static ApiResponse done() {
-        return ApiResponse.json(200, "");
+    private static ApiException unknown(String type, String id) {
+        return ApiException.notFound("Unknown " + type + " '" + id + "' on this node");
+    }
+
+    private Mono<ApiResponse> done() {
+        return registry.published()
+                .take(ROW_PATIENCE)
+                .onErrorComplete(OverloadedException.class)
+                .onErrorMap(e -> new CorrosionException(
+                        "The change is stored, but is not in the catalogue until this is resolved: " + e.getMessage(),
+                        e))
+                .thenReturn(ApiResponse.json(200, ""));
     }
 }

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.consul;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.discovery.foreign.DaemonThreads;
 import dev.corrosion.http.ApiResponse;
 import java.time.Clock;
 import java.time.Duration;
@@ -10,11 +11,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Implements Consul's blocking queries: responds immediately if the client does not have the current result, else as
@@ -37,10 +38,11 @@ final class BlockingQueries {
      */
     private static final int PAUSE_FACTOR = 4;
 
-    private final CatalogSource catalog;
+    private final LookupMemory memory;
+    private final LargeResponses large = new LargeResponses(Runtime.getRuntime().maxMemory() / 16);
     private final ResponseIndexes indexes;
     private final CatalogChangeNotifier changeNotifier;
-    private final Scheduler scheduler = Schedulers.boundedElastic();
+    private final Scheduler scheduler = DaemonThreads.scheduler("corrosion-blocking-queries", 2);
     private final AtomicLong changes = new AtomicLong();
 
     /** Guarded by this, like the fields below. */
@@ -73,7 +75,7 @@ final class BlockingQueries {
     }
 
     BlockingQueries(Corrosion corrosion, CatalogSource catalog, Clock clock) {
-        this.catalog = catalog;
+        this.memory = new LookupMemory(corrosion, catalog, Runtime.getRuntime().maxMemory() / 5 * 2);
         this.indexes = new ResponseIndexes(clock);
         this.changeNotifier = new CatalogChangeNotifier(corrosion, this::changed);
     }
@@ -81,11 +83,17 @@ final class BlockingQueries {
     /** Reads the database on the calling thread; does not block while waiting for a change. */
     Mono<ApiResponse> execute(ReadParameters parameters, ResponseQuery query, BlockingQueryOptions options) {
         long changesBefore = changes.get();
-        SerializedResponse content = SerializedResponse.of(query.execute(catalog));
+        SerializedResponse content = read(query);
+        String hash = content.hash(); // a waiting request must not keep the content
         return ResponseIndexes.isCurrent(options, content)
-                ? Mono.defer(() ->
-                        awaitChange(new PendingRequest(parameters, query, options, content.hash()), changesBefore))
-                : Mono.just(content.response(indexes.index(parameters, content, options.index())));
+                ? Mono.defer(() -> awaitChange(new PendingRequest(parameters, query, options, hash), changesBefore))
+                : Mono.just(content.response(indexes.index(parameters, content, options.index()), large.body(content)));
+    }
+
+    private SerializedResponse read(ResponseQuery query) {
+        try (LookupMemory.Lease catalog = memory.lease()) {
+            return SerializedResponse.of(query.execute(catalog));
+        }
     }
 
     private Mono<ApiResponse> awaitChange(PendingRequest request, long changesBefore) {
@@ -102,9 +110,8 @@ final class BlockingQueries {
         if (changes.get() != changesBefore) {
             scheduleEvaluation();
         }
-        Mono<ApiResponse> timedOut = Mono.fromCallable(
-                        () -> respond(request, SerializedResponse.of(request.query.execute(catalog))))
-                .subscribeOn(scheduler);
+        Mono<ApiResponse> timedOut =
+                Mono.fromCallable(() -> respond(request, read(request.query))).subscribeOn(scheduler);
         return request.response
                 .asMono()
                 .timeout(request.options.maxWait(), timedOut)
@@ -122,7 +129,8 @@ final class BlockingQueries {
     private ApiResponse respond(PendingRequest request, SerializedResponse content) {
         long before = request.options.index();
         boolean same = content.hash().equals(request.hash) && before != 0;
-        return content.response(same ? before : indexes.index(request.parameters, content, before));
+        return content.response(
+                same ? before : indexes.index(request.parameters, content, before), large.body(content));
     }
 
     private void changed() {
@@ -145,9 +153,10 @@ final class BlockingQueries {
         synchronized (this) {
             requestsByParameters = waiting.stream().collect(Collectors.groupingBy(request -> request.parameters));
         }
-        CatalogSource source =
-                requestsByParameters.size() > MAX_SEPARATE_READS ? new CatalogSnapshot(catalog) : catalog;
-        requestsByParameters.values().forEach(requests -> respondIfChanged(requests, source));
+        requestsByParameters.values().stream()
+                .collect(Collectors.groupingBy(
+                        requests -> requests.get(0).parameters.namespace()))
+                .forEach(this::evaluateNamespace);
         synchronized (this) {
             long endNanos = System.nanoTime();
             pausedUntil = endNanos + PAUSE_FACTOR * (endNanos - startNanos);
@@ -161,10 +170,22 @@ final class BlockingQueries {
         }
     }
 
-    private void respondIfChanged(List<PendingRequest> requests, CatalogSource source) {
+    private void evaluateNamespace(String namespace, List<List<PendingRequest>> groups) {
+        try (LookupMemory.Lease catalog = memory.lease()) {
+            CatalogSource snapshot = new CatalogSnapshot(catalog);
+            Function<ResponseQuery, SerializedResponse> reader =
+                    groups.size() > MAX_SEPARATE_READS && memory.fits(namespace)
+                            ? query -> SerializedResponse.of(query.execute(snapshot))
+                            : this::read;
+            groups.forEach(requests -> respondIfChanged(requests, reader));
+        } catch (RuntimeException e) {
+            groups.stream().flatMap(List::stream).forEach(request -> request.response.tryEmitError(e));
+        }
+    }
+
+    private void respondIfChanged(List<PendingRequest> requests, Function<ResponseQuery, SerializedResponse> reader) {
         try {
-            SerializedResponse content =
-                    SerializedResponse.of(requests.get(0).query.execute(source));
+            SerializedResponse content = reader.apply(requests.get(0).query);
             requests.stream()
                     .filter(request -> !content.hash().equals(request.hash))
                     .forEach(request -> request.response.tryEmitValue(respond(request, content)));
@@ -192,8 +213,8 @@ final class BlockingQueries {
     }
 
     private static ApiResponse unavailable(String reason) {
-        ApiResponse response = ApiResponse.json(
-                503, SerializedResponse.of(Map.of("error", reason)).json());
-        return new ApiResponse(503, Map.of("content-type", "application/json", "retry-after", "1"), response.body());
+        ApiResponse.Body body = new ApiResponse.Content(
+                SerializedResponse.of(Map.of("error", reason)).json());
+        return new ApiResponse(503, Map.of("content-type", "application/json", "retry-after", "1"), body);
     }
 }

@@ -1,7 +1,10 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.discovery.foreign.ForeignRegistry.CheckState;
+import dev.corrosion.discovery.foreign.ServiceCheck;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Entries of the catalogue, as needed for Consul's API. */
@@ -9,6 +12,12 @@ public final class CatalogEntities {
 
     /** Statuses of checks from best to worst. */
     private static final List<String> STATUSES = List.of("passing", "warning", "critical");
+
+    /** ID of the check that stands for the maintenance of a node. */
+    static final String NODE_MAINTENANCE = "_node_maintenance";
+
+    /** The same for an instance, followed by its ID. */
+    static final String SERVICE_MAINTENANCE = "_service_maintenance:";
 
     private CatalogEntities() {}
 
@@ -38,6 +47,33 @@ public final class CatalogEntities {
             String id, String name, String notes, String status, String output, String type, boolean ofNode) {
 
         static final Check SAMPLE = new Check("", "", "", "", "", "", false);
+
+        static Check of(CheckState state) {
+            ServiceCheck check = state.check();
+            return new Check(
+                    check.id(),
+                    check.name(),
+                    check.notes(),
+                    state.status().name().toLowerCase(Locale.ROOT),
+                    state.output(),
+                    check.kind().word(),
+                    false);
+        }
+
+        static Check maintenance(String instance, String reason) {
+            return new Check(
+                    SERVICE_MAINTENANCE + instance,
+                    "Service Maintenance Mode",
+                    reason,
+                    "critical",
+                    "",
+                    "maintenance",
+                    false);
+        }
+
+        static Check nodeMaintenance(String reason) {
+            return new Check(NODE_MAINTENANCE, "Node Maintenance Mode", reason, "critical", "", "maintenance", true);
+        }
     }
 
     /**
@@ -63,7 +99,7 @@ public final class CatalogEntities {
             long changed) {
 
         static final Instance SAMPLE =
-                new Instance(Node.SAMPLE, "", "", "", List.of(), "", 0, Map.of(), 1, true, List.of(), 0, 0);
+                new Instance(Node.SAMPLE, "", "", "", List.of(), "", 0, Map.of(), 1, true, List.of(Check.SAMPLE), 0, 0);
 
         /** Returns the worst status of its checks: passing, warning or critical. */
         public String status() {

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,11 +31,11 @@ final class CatalogReadEndpoints {
      *
      * @param topic first two segments of the path, such as {@code health/service}
      * @param name rest of the path, or an empty string
-     * @throws ApiException 404 if the path is unknown
+     * @throws ApiException 400 if the path is unknown
      */
     ResponseQuery query(String topic, String name, ReadParameters parameters) {
         if (name.isEmpty() != topic.matches("catalog/(datacenters|nodes|services)")) {
-            throw ApiException.notFound("Unknown path " + parameters.path());
+            throw ConsulAgentApi.unsupported(parameters.path());
         }
         return switch (topic) {
             case "catalog/datacenters" -> source -> List.of(mapper.datacenter());
@@ -53,7 +54,7 @@ final class CatalogReadEndpoints {
                                 .toList()));
             case "health/node" -> checks(parameters, source -> checksOfNode(source, name, parameters));
             case "health/state" -> state(name, parameters);
-            default -> throw ApiException.notFound("Unknown path " + parameters.path());
+            default -> throw ConsulAgentApi.unsupported(parameters.path());
         };
     }
 
@@ -106,11 +107,33 @@ final class CatalogReadEndpoints {
             Function<Instance, Map<String, Object>> converter,
             Map<String, Object> sample) {
         Filter filter = parameters.filter(sample);
-        return source -> source.instances(parameters.namespace(), service).stream()
-                .filter(parameters::test)
-                .map(converter)
-                .filter(filter::test)
+        return source -> {
+            List<Instance> all = source.instances(parameters.namespace(), service);
+            return (parameters.passing() ? passing(all) : all.stream())
+                    .filter(parameters::test)
+                    .map(converter)
+                    .filter(filter::test)
+                    .toList();
+        };
+    }
+
+    /**
+     * Returns the instances that callers should choose. Unlike {@code healthy_instances}, Consul leaves out those with a
+     * warning, and includes those without a port.
+     */
+    private static Stream<Instance> passing(List<Instance> all) {
+        List<Instance> candidates = all.stream()
+                .filter(instance -> instance.chosen()
+                        || (instance.port() == 0
+                                && !instance.host().isEmpty()
+                                && !instance.status().equals("critical")))
+                .filter(instance -> instance.checks().stream()
+                        .noneMatch(check -> !check.ofNode() && check.status().equals("warning")))
                 .toList();
+        Predicate<Instance> up = instance -> instance.status().equals("passing");
+        return candidates.stream().anyMatch(up)
+                ? candidates.stream().filter(up.or(Instance::chosen))
+                : candidates.stream();
     }
 
     private ResponseQuery checks(ReadParameters parameters, Function<CatalogSource, Stream<Map<String, Object>>> all) {
@@ -128,7 +151,7 @@ final class CatalogReadEndpoints {
                     .filter(node -> parameters.testMetadata(node.metadata()))
                     .map(mapper::check)
                     .forEach(checks::add);
-            checksOfInstances(source.instances(parameters.namespace()).stream()
+            allChecks(source.instances(parameters.namespace()).stream()
                             .filter(parameters::test)
                             .toList())
                     .forEach(checks::add);
@@ -139,9 +162,20 @@ final class CatalogReadEndpoints {
     private Stream<Map<String, Object>> checksOfNode(CatalogSource source, String name, ReadParameters parameters) {
         return Stream.concat(
                 source.nodes().stream().filter(node -> node.is(name)).map(mapper::check),
-                checksOfInstances(source.instances(parameters.namespace()).stream()
+                allChecks(source.instances(parameters.namespace()).stream()
                         .filter(instance -> instance.node().is(name))
                         .toList()));
+    }
+
+    /** Returns the checks of instances, and the maintenance of their nodes. */
+    private Stream<Map<String, Object>> allChecks(List<Instance> instances) {
+        Map<String, Map<String, Object>> byNode = new TreeMap<>();
+        for (Instance instance : instances) {
+            instance.checks().stream()
+                    .filter(check -> check.id().equals(CatalogEntities.NODE_MAINTENANCE) && check.ofNode())
+                    .forEach(check -> byNode.put(instance.node().id(), mapper.check(instance, check)));
+        }
+        return Stream.concat(byNode.values().stream(), checksOfInstances(instances));
     }
 
     /** Returns the checks of instances, without the checks of their nodes. */

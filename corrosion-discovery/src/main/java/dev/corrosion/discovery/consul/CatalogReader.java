@@ -6,6 +6,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.discovery.consul.CatalogEntities.Check;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.CatalogEntities.Node;
+import dev.corrosion.discovery.foreign.Maintenance;
 import dev.corrosion.spring.StandardJsonParser;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -113,14 +114,13 @@ public final class CatalogReader implements CatalogSource {
         String state = text(row, "status");
         String id = text(row, "instance_id");
         if (state.equals("OUT_OF_SERVICE")) {
-            checks.add(new Check(
-                    "_service_maintenance:" + id,
-                    "Service Maintenance Mode",
-                    text(row, "status_detail"),
-                    "critical",
-                    "",
-                    "maintenance",
-                    false));
+            Maintenance maintenance = Maintenance.parse(text(row, "status_detail"));
+            if (maintenance.node() != null) {
+                checks.add(Check.nodeMaintenance(maintenance.node()));
+            }
+            if (maintenance.service() != null) {
+                checks.add(Check.maintenance(id, maintenance.service()));
+            }
         } else if (text(row, "source").isEmpty() || !state.equals("UP")) {
             checks.add(new Check(
                     "service:" + id,

@@ -85,11 +85,11 @@ final class CheckDefinitionParser {
                         fields.number("SuccessBeforePassing", 0),
                         fields.number("FailuresBeforeWarning", failures),
                         failures),
-                fields.duration("DeregisterCriticalServiceAfter"));
+                fields.optionalDuration("DeregisterCriticalServiceAfter"));
     }
 
     private static CheckKind kind(JsonObject fields, int port) {
-        Duration ttl = fields.duration("TTL");
+        Duration ttl = fields.optionalDuration("TTL");
         String http = fields.text("HTTP");
         String tcp = fields.text("TCP");
         if ((ttl == null ? 0 : 1) + (http == null ? 0 : 1) + (tcp == null ? 0 : 1) != 1) {
@@ -98,11 +98,11 @@ final class CheckDefinitionParser {
         if (ttl != null) {
             return new CheckKind.Ttl(ttl);
         }
-        Duration interval = fields.duration("Interval");
+        Duration interval = fields.optionalDuration("Interval");
         if (interval == null) {
             throw new IllegalArgumentException("An HTTP or TCP check must have an Interval, such as 10s");
         }
-        Duration configuredTimeout = fields.duration("Timeout");
+        Duration configuredTimeout = fields.optionalDuration("Timeout");
         Duration timeout = configuredTimeout == null ? DEFAULT_TIMEOUT : configuredTimeout;
         return http == null
                 ? tcp(String.valueOf(tcp), port, interval, timeout)

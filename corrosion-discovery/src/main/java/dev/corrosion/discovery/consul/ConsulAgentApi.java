@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Mono;
 
@@ -32,6 +33,32 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
     private static final String ROOT = "/v1/";
     private static final String AGENT = ROOT + "agent/";
     private static final String KEYS = ROOT + "kv/";
+
+    /** Prefixes of the other parts of Consul's API. */
+    private static final List<String> UNSUPPORTED = Stream.of(
+                    "acl/",
+                    "config",
+                    "connect/",
+                    "coordinate/",
+                    "discovery-chain/",
+                    "event/",
+                    "exported-services",
+                    "internal/",
+                    "kv",
+                    "namespace",
+                    "operator/",
+                    "partition",
+                    "peering",
+                    "query",
+                    "session/",
+                    "snapshot",
+                    "txn")
+            .map(ROOT::concat)
+            .toList();
+
+    private static final List<String> ROOTS = Stream.concat(
+                    Stream.of(AGENT, ROOT + "catalog/", ROOT + "health/", ROOT + "status/"), UNSUPPORTED.stream())
+            .toList();
 
     /** Supported parameters by path, in addition to the common ones. */
     private static final Map<String, Set<String>> PARAMETERS = Map.of(
@@ -64,7 +91,7 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
     public ConsulAgentApi(Corrosion corrosion, ForeignRegistry registry, String namespace, String datacenter) {
         ConsulJsonMapper mapper = new ConsulJsonMapper(datacenter);
         this.defaults = new ReadParameters.Defaults(namespace, datacenter);
-        this.agentWrites = new AgentWriteEndpoints(corrosion, registry, defaults);
+        this.agentWrites = new AgentWriteEndpoints(registry, defaults);
         this.agentReads = new AgentReadEndpoints(corrosion, registry, mapper);
         this.catalogReads = new CatalogReadEndpoints(mapper);
         this.queries = new BlockingQueries(corrosion, new CatalogReader(corrosion), Clock.systemUTC());
@@ -72,7 +99,7 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
 
     @Override
     public List<String> roots() {
-        return List.of(AGENT, ROOT + "catalog/", ROOT + "health/", ROOT + "status/", KEYS);
+        return ROOTS;
     }
 
     /** Registrations and their checks belong to this node, as to an agent of Consul that has no leader. */
@@ -93,14 +120,23 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
             throw ApiException.badRequest("The key-value store is not supported");
         }
         boolean changes = AgentWriteEndpoints.handles(call.path());
+        if (UNSUPPORTED.stream().anyMatch(call.path()::startsWith)
+                || (!changes && call.method().equals("PUT"))) {
+            throw unsupported(call.method() + " " + call.path());
+        }
         String method = changes ? "PUT" : "GET";
         if (!call.method().equals(method)) {
             throw ApiException.methodNotAllowed(method);
         }
-        return changes ? Mono.just(change(call)) : read(call);
+        return changes ? change(call) : read(call);
     }
 
-    private ApiResponse change(Call call) {
+    /** Not 404, which several clients return as an empty result or as success. */
+    static ApiException unsupported(String request) {
+        return ApiException.badRequest(request + " is not supported; see 'Migrate from Consul' in the manual");
+    }
+
+    private Mono<ApiResponse> change(Call call) {
         call.permissions().requireWrite("services");
         call.permissions().requireWrite("checks");
         try {
@@ -117,9 +153,10 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
         String topic = parts[0] + "/" + parts[1];
         String name = parts.length > 2 ? parts[2] : "";
         ReadParameters parameters = ReadParameters.of(call, defaults, PARAMETERS.getOrDefault(topic, Set.of()));
+        // Built for each evaluation, so that waiting requests do not keep their compiled filters in memory.
         ResponseQuery query = topic.startsWith("agent/") || topic.startsWith("status/")
-                ? agentReads.query(topic, name, parameters)
-                : catalogReads.query(topic, name, parameters);
+                ? source -> agentReads.query(topic, name, parameters).execute(source)
+                : source -> catalogReads.query(topic, name, parameters).execute(source);
         return queries.execute(parameters, query, BlockingQueryOptions.of(call, new Random()));
     }
 

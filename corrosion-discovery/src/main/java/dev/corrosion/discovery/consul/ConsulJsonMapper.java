@@ -3,13 +3,13 @@ package dev.corrosion.discovery.consul;
 import dev.corrosion.discovery.consul.CatalogEntities.Check;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.CatalogEntities.Node;
-import dev.corrosion.discovery.foreign.ForeignRegistry.CheckState;
 import dev.corrosion.discovery.foreign.ForeignService;
+import dev.corrosion.discovery.foreign.LocalService;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * Converts entries of the catalogue to the JSON objects of Consul's API. Objects contain all of their fields, even if
@@ -37,11 +37,8 @@ record ConsulJsonMapper(String datacenter) {
         json.put("Service", instance.service());
         json.put("Tags", instance.tags());
         json.put("Address", instance.host());
-        json.put("TaggedAddresses", Map.of());
         json.put("Port", instance.port());
-        json.put("Meta", instance.metadata());
-        json.put("Weights", weights(instance.weight()));
-        json.put("EnableTagOverride", false);
+        json.putAll(details(instance));
         json.put("Namespace", instance.namespace());
         return indexed(json, instance.created(), instance.changed());
     }
@@ -66,11 +63,8 @@ record ConsulJsonMapper(String datacenter) {
         json.put("ServiceName", instance.service());
         json.put("ServiceTags", instance.tags());
         json.put("ServiceAddress", instance.host());
-        json.put("ServiceTaggedAddresses", Map.of());
         json.put("ServicePort", instance.port());
-        json.put("ServiceMeta", instance.metadata());
-        json.put("ServiceWeights", weights(instance.weight()));
-        json.put("ServiceEnableTagOverride", false);
+        details(instance).forEach((name, value) -> json.put("Service" + name, value));
         json.put("Namespace", instance.namespace());
         return indexed(json, instance.created(), instance.changed());
     }
@@ -87,11 +81,11 @@ record ConsulJsonMapper(String datacenter) {
     /** Check with the membership state of a node. */
     Map<String, Object> check(Node node) {
         return check(
-                node.name(),
-                new Check("standing", "Membership state of the node", "", node.status(), "", "", true),
-                "",
-                "",
-                List.of());
+                node.name(), new Check("standing", "Membership state of the node", "", node.status(), "", "", true));
+    }
+
+    Map<String, Object> check(String node, Check ofNode) {
+        return check(node, ofNode, "", "", List.of());
     }
 
     private static Map<String, Object> check(
@@ -111,53 +105,36 @@ record ConsulJsonMapper(String datacenter) {
     }
 
     /** Element of {@code /v1/agent/services}, as it was registered. */
-    Map<String, Object> registered(ForeignService service) {
+    Map<String, Object> registered(LocalService local) {
+        ForeignService service = local.service();
+        int weight = service.address().weight();
         Map<String, Object> json = new LinkedHashMap<>();
+        json.put("Kind", "");
         json.put("ID", service.id());
         json.put("Service", service.name());
         json.put("Tags", service.address().tags());
         json.put("Address", service.address().host());
         json.put("Port", service.address().port());
         json.put("Meta", service.address().metadata());
-        json.put("Weights", weights(service.address().weight()));
-        json.put("EnableTagOverride", false);
+        json.putAll(ExtraFields.read(local.fields(), weight).json(weight));
         json.put("Namespace", service.namespace());
         json.put("Datacenter", datacenter);
         return json;
     }
 
-    /**
-     * Element of {@code /v1/agent/checks}.
-     *
-     * @param state state of the check, or null for the maintenance check of the service
-     */
-    Map<String, Object> registered(String node, ForeignService service, @Nullable CheckState state) {
-        Check check = state == null
-                ? new Check(
-                        "_service_maintenance:" + service.id(),
-                        "Service Maintenance Mode",
-                        "",
-                        "critical",
-                        "",
-                        "maintenance",
-                        false)
-                : new Check(
-                        state.check().id(),
-                        state.check().name(),
-                        state.check().notes(),
-                        state.status().name().toLowerCase(Locale.ROOT),
-                        state.output(),
-                        state.check().kind().word(),
-                        false);
+    /** Element of {@code /v1/agent/checks}. */
+    Map<String, Object> registered(String node, ForeignService service, Check check) {
         return check(
                 node, check, service.id(), service.name(), service.address().tags());
     }
 
-    private static Map<String, Object> weights(long weight) {
-        Map<String, Object> weights = new LinkedHashMap<>();
-        weights.put("Passing", weight);
-        weights.put("Warning", weight);
-        return weights;
+    /** Returns the metadata, and the fields that are stored among it. */
+    private static Map<String, Object> details(Instance instance) {
+        Map<String, String> metadata = new TreeMap<>(instance.metadata());
+        String fields = Objects.requireNonNullElse(metadata.remove(LocalService.FIELDS_KEY), "");
+        Map<String, Object> json = ExtraFields.read(fields, instance.weight()).json(instance.weight());
+        json.put("Meta", metadata);
+        return json;
     }
 
     /** Adds the times as indexes of the form used for responses. */

@@ -35,6 +35,10 @@ record FilterComparison(
 
     /** @throws IllegalArgumentException if the field does not exist or its type does not support the operator */
     boolean test(Map<String, ?> entry) {
+        if (path.size() > 1 && path.get(0).equals("Checks") && entry.get("Checks") instanceof List<?> checks) {
+            // As in Consul, the comparison has to hold for one of the checks.
+            return checks.stream().anyMatch(check -> test(Map.of("Checks", check)));
+        }
         Object found = resolve(entry);
         boolean result = found == null ? operator == Operator.EMPTY : compare(found);
         return result != negated;

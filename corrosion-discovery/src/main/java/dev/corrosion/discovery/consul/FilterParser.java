@@ -28,6 +28,13 @@ final class FilterParser {
      */
     private static final int MAX_PATTERN = 2000;
 
+    /** Maximum sum of the {@link #sizeBound}s of a filter. */
+    private static final int MAX_PATTERN_SIZES = 50_000;
+
+    private static final Pattern REPETITION = Pattern.compile("\\{(?:\\d+,)?(\\d+),?\\}");
+
+    private double patternSizes;
+
     private final List<Token> tokens;
     private final List<FilterComparison> comparisons = new ArrayList<>();
     private int index;
@@ -138,10 +145,26 @@ final class FilterParser {
         return token.text();
     }
 
+    /** Estimates the size of a pattern from above. RE2/J unrolls nested repetitions, until the heap is full if need be. */
+    private static double sizeBound(String pattern) {
+        double size = pattern.length();
+        var repetition = REPETITION.matcher(pattern);
+        while (repetition.find()) {
+            double count = Math.max(1, Double.parseDouble(repetition.group(1)));
+            boolean mayBeGroup = repetition.start() > 0 && ")}?E".indexOf(pattern.charAt(repetition.start() - 1)) >= 0;
+            size = mayBeGroup ? size * count : size + count;
+        }
+        return size;
+    }
+
     /** Compiled with RE2, whose matching time is linear in the length of the text. */
     private Pattern pattern() {
         int position = peek().position();
         String text = value();
+        patternSizes += sizeBound(text);
+        if (patternSizes > MAX_PATTERN_SIZES) {
+            throw syntaxError("the regular expression is too complex", position);
+        }
         try {
             Pattern pattern = Pattern.compile(text);
             if (pattern.programSize() > MAX_PATTERN) {

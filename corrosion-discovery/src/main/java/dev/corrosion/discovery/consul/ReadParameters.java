@@ -28,6 +28,9 @@ record ReadParameters(
     static final String PASSING = "passing";
     static final String NODE_META = "node-meta";
 
+    /** Parameters are kept in memory for waiting requests and for indexes. */
+    private static final int MAX_VALUES = 64;
+
     /** Parameters about consistency, caching and formatting, which are the same for all responses here. */
     private static final Set<String> WITHOUT_EFFECT = Set.of(
             "stale",
@@ -90,6 +93,9 @@ record ReadParameters(
     }
 
     private static List<String> all(Call call, String name) {
+        if (call.parameters().getOrDefault(name, List.of()).size() > MAX_VALUES) {
+            throw ApiException.badRequest("Parameter " + name + " may be given at most " + MAX_VALUES + " times");
+        }
         return call.parameters().getOrDefault(name, List.of()).stream()
                 .filter(value -> !value.isEmpty())
                 .toList();
@@ -103,8 +109,7 @@ record ReadParameters(
 
     boolean test(Instance instance) {
         return tags.stream().allMatch(tag -> instance.tags().stream().anyMatch(tag::equalsIgnoreCase))
-                && testMetadata(instance.node().metadata())
-                && (!passing || instance.chosen());
+                && testMetadata(instance.node().metadata());
     }
 
     boolean testMetadata(Map<String, String> metadata) {

@@ -16,7 +16,8 @@ import org.springframework.boot.json.JsonWriter;
  *
  * @param hash hash of the content, by which clients detect changes
  */
-record SerializedResponse(String json, String hash) {
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record SerializedResponse(byte[] json, String hash) {
 
     /** Field with the hash of the object that contains it; present in some responses. */
     private static final String CONTENT_HASH = "ContentHash";
@@ -26,7 +27,7 @@ record SerializedResponse(String json, String hash) {
     private static final JsonWriter<Object> JSON = JsonWriter.standard();
 
     static SerializedResponse of(@Nullable Object answer) {
-        String json = answer == null ? "null" : JSON.writeToString(answer);
+        byte[] json = (answer == null ? "null" : JSON.writeToString(answer)).getBytes(StandardCharsets.UTF_8);
         return new SerializedResponse(
                 json,
                 answer instanceof Map<?, ?> map && map.get(CONTENT_HASH) instanceof String own ? own : hash(json));
@@ -35,24 +36,24 @@ record SerializedResponse(String json, String hash) {
     /** Returns the object with its hash added as a field, where some clients look for it. */
     static Map<String, Object> hashed(Map<String, Object> object) {
         Map<String, Object> hashed = new LinkedHashMap<>(object);
-        hashed.put(CONTENT_HASH, hash(JSON.writeToString(object)));
+        hashed.put(CONTENT_HASH, of(object).hash());
         return hashed;
     }
 
     /** Returns a response with the headers that Consul's clients read. */
-    ApiResponse response(long index) {
-        ApiResponse plain = ApiResponse.json(200, json);
+    ApiResponse response(long index, ApiResponse.Body body) {
+        ApiResponse plain = ApiResponse.json(200, "");
         Map<String, String> headers = new HashMap<>(plain.headers());
         headers.put("x-consul-index", Long.toString(index));
         headers.put("x-consul-contenthash", hash);
         headers.put("x-consul-knownleader", "true");
         headers.put("x-consul-lastcontact", "0");
-        return new ApiResponse(200, headers, plain.body());
+        return new ApiResponse(200, headers, body);
     }
 
-    private static String hash(String json) {
+    private static String hash(byte[] json) {
         try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(json.getBytes(StandardCharsets.UTF_8));
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(json);
             return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("SHA-256 is not available", e);

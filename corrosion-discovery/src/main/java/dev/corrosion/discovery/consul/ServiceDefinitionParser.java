@@ -1,7 +1,10 @@
 package dev.corrosion.discovery.consul;
 
 import dev.corrosion.discovery.foreign.ForeignService;
+import dev.corrosion.discovery.foreign.LocalService;
+import dev.corrosion.discovery.foreign.LocalServices;
 import dev.corrosion.discovery.foreign.ServiceCheck;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +26,7 @@ final class ServiceDefinitionParser {
             "Check",
             "Checks",
             "Partition",
+            "TaggedAddresses",
             // Accepted without effect: other nodes do not change the row, and tokens are read from a header.
             "EnableTagOverride",
             "Token",
@@ -37,16 +41,19 @@ final class ServiceDefinitionParser {
      * Parses a service definition.
      *
      * @param namespace namespace if the definition has none
-     * @param host address if the definition has none
+     * @param local knows the address of the node, and the IDs that are registered
      * @throws IllegalArgumentException naming the invalid field
      */
-    static ForeignService parse(String json, String namespace, String host) {
+    static LocalService parse(String json, String namespace, LocalServices local) {
         JsonObject body = JsonObject.parse(json);
         String name = body.text("Name");
         if (name == null) {
             throw new IllegalArgumentException("Field Name is missing in the service definition");
         }
-        if (body.object("Connect") != null || body.object("Proxy") != null) {
+        JsonObject connect = body.object("Connect");
+        JsonObject proxy = body.object("Proxy");
+        if ((connect != null && (!connect.isBlank() || connect.object("SidecarService") != null))
+                || (proxy != null && !proxy.isBlank())) {
             throw new IllegalArgumentException("Connect and Proxy are not supported");
         }
         String unknown = body.unknown(FIELDS);
@@ -56,26 +63,39 @@ final class ServiceDefinitionParser {
         if (!body.text("Partition", "default").equals("default")) {
             throw new IllegalArgumentException("Partitions are not supported; remove the field Partition");
         }
-        String id = body.text("ID", name);
+        String id = local.registeredId(body.text("ID", name));
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(id)) {
+            throw new IllegalArgumentException("Invalid ID of the service; it must be valid Unicode");
+        }
+        if (Set.of("0.0.0.0", "::", "[::]").contains(body.text("Address", ""))) {
+            throw new IllegalArgumentException("Invalid Address " + body.text("Address")
+                    + "; give one that others can call, or none for that of the node");
+        }
         Map<String, String> metadata = new LinkedHashMap<>(body.map("Meta"));
+        if (metadata.containsKey(LocalService.FIELDS_KEY)) {
+            throw new IllegalArgumentException(
+                    "The key " + LocalService.FIELDS_KEY + " in Meta is reserved; use another one");
+        }
         JsonObject weights = body.object("Weights");
         boolean secure = "true".equalsIgnoreCase(metadata.get("secure"));
         ForeignService.Address address = new ForeignService.Address(
-                body.text("Address", host),
+                body.text("Address", local.host()),
                 body.number("Port", 0),
                 metadata.getOrDefault("scheme", secure ? "https" : "http"),
                 metadata.getOrDefault("zone", ""),
                 weights == null ? 1 : weights.number("Passing", 1),
                 body.texts("Tags"),
                 metadata);
-        return new ForeignService(
+        ForeignService service = new ForeignService(
                 id, name, body.text("Namespace", namespace), address, false, checks(id, name, address.port(), body));
+        return new LocalService(
+                service, body.text("Address") == null, ExtraFields.parse(body).write(address.weight()), "");
     }
 
     private static List<ServiceCheck> checks(String id, String name, int port, JsonObject body) {
         List<JsonObject> definitions = new ArrayList<>(body.objects("Checks"));
         JsonObject single = body.object("Check");
-        if (single != null) {
+        if (single != null && !single.isBlank()) {
             definitions.add(0, single);
         }
         List<ServiceCheck> checks = new ArrayList<>();

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.springframework.boot.json.JsonWriter;
 
 /**
@@ -26,7 +27,7 @@ final class CheckDefinitionJson {
         } else if (kind instanceof CheckKind.Http http) {
             json.put("url", http.url().toString());
             json.put("method", http.method());
-            json.put("headers", http.headers());
+            json.put("headers", new TreeMap<>(http.headers()));
             json.put("body", http.body());
             json.put("serverName", http.tls().serverName());
             json.put("skipVerify", http.tls().skipVerify());

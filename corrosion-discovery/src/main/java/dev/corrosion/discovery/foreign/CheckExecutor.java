@@ -13,12 +13,15 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import reactor.core.scheduler.Schedulers;
+import reactor.core.scheduler.Scheduler;
 
 /** Executes HTTP and TCP checks without blocking. Does not read the bodies of responses. */
 class CheckExecutor {
 
     private static final int TOO_MANY_REQUESTS = 429;
+
+    /** Looks up host names, which blocks. */
+    private final Scheduler resolver = DaemonThreads.scheduler("corrosion-check-names", 16);
 
     /** Event loop for HTTP connections, created for the first one. */
     private @Nullable EventLoopGroup eventLoop;
@@ -50,7 +53,7 @@ class CheckExecutor {
 
     private CompletableFuture<Result> execute(CheckKind.Http check) {
         String target = check.method() + " " + check.url();
-        return new HttpCheckClient(check, eventLoop(), Schedulers.boundedElastic()::schedule)
+        return new HttpCheckClient(check, eventLoop(), resolver::schedule)
                 .start()
                 .orTimeout(check.timeout().toMillis(), TimeUnit.MILLISECONDS)
                 .handle((code, failure) ->
@@ -81,7 +84,11 @@ class CheckExecutor {
         return code == TOO_MANY_REQUESTS ? CheckStatus.WARNING : CheckStatus.CRITICAL;
     }
 
-    private static CompletableFuture<Result> execute(CheckKind.Tcp check) {
+    private CompletableFuture<Result> execute(CheckKind.Tcp check) {
+        return CompletableFuture.completedFuture(check).thenComposeAsync(CheckExecutor::connect, resolver::schedule);
+    }
+
+    private static CompletableFuture<Result> connect(CheckKind.Tcp check) {
         String target = "TCP " + check.host() + ":" + check.port();
         CompletableFuture<Result> result = new CompletableFuture<>();
         try {

@@ -18,14 +18,14 @@ import java.util.TreeMap;
 public record ForeignService(
         String id, String name, String namespace, Address address, boolean maintenance, List<ServiceCheck> checks) {
 
-    /** Maximum length of IDs, names and tags in characters. */
+    /** Maximum length of IDs and names in characters. */
     public static final int MAX_TEXT = 256;
 
     /** Maximum number of checks. */
-    public static final int MAX_CHECKS = 8;
+    public static final int MAX_CHECKS = 32;
 
     /** Maximum number of tags. */
-    public static final int MAX_TAGS = 64;
+    public static final int MAX_TAGS = 256;
 
     /** Maximum number of metadata entries. */
     public static final int MAX_METADATA = 64;
@@ -65,7 +65,7 @@ public record ForeignService(
                 throw new IllegalArgumentException(
                         "A service can have at most " + MAX_TAGS + " tags and " + MAX_METADATA + " metadata entries");
             }
-            tags.forEach(tag -> requireText("tag", tag));
+
             metadata.forEach((key, value) -> {
                 requireText("metadata key", key);
                 if (value.length() > MAX_METADATA_VALUE) {
@@ -94,6 +94,18 @@ public record ForeignService(
 
     ForeignService inMaintenance(boolean wanted) {
         return new ForeignService(id, name, namespace, address, wanted, checks);
+    }
+
+    ForeignService withHost(String host) {
+        Address moved = new Address(
+                host,
+                address.port(),
+                address.scheme(),
+                address.zone(),
+                address.weight(),
+                address.tags(),
+                address.metadata());
+        return new ForeignService(id, name, namespace, moved, maintenance, checks);
     }
 
     ForeignService withChecks(List<ServiceCheck> others) {

@@ -1,132 +1,175 @@
 package dev.corrosion.discovery.foreign;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.spring.StandardJsonParser;
+import dev.corrosion.discovery.foreign.ServiceColumns.Values;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.json.JsonWriter;
 
 /** Reads and writes the rows of services that processes have registered through this node, for one {@code source}. */
 final class ForeignServiceTable {
-
-    private static final JsonWriter<Object> JSON = JsonWriter.standard();
-
-    private static final String PUT = """
-            INSERT INTO services (instance_id, namespace, service, node_id, node_started, host, port, secure, scheme, zone,
-                weight, tags, metadata, source, status, status_detail, registered_at, updated_at)
-            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
-            ON CONFLICT (instance_id) DO UPDATE SET namespace = excluded.namespace, service = excluded.service,
-                node_id = excluded.node_id, node_started = excluded.node_started, host = excluded.host,
-                port = excluded.port, secure = excluded.secure, scheme = excluded.scheme, zone = excluded.zone,
-                weight = excluded.weight, tags = excluded.tags, metadata = excluded.metadata, source = excluded.source,
-                status = excluded.status, status_detail = excluded.status_detail, updated_at = excluded.updated_at""";
-
-    private static final String PUT_CHECK = """
-            INSERT INTO checks (instance_id, check_id, node_id, kind, status, output, definition, updated_at)
-            VALUES (?, ?, ?, ?, ?, ?, ?, ?)
-            ON CONFLICT DO UPDATE SET node_id = excluded.node_id, kind = excluded.kind, status = excluded.status,
-                output = excluded.output, definition = excluded.definition, updated_at = excluded.updated_at""";
 
     private static final Logger log = LoggerFactory.getLogger(ForeignServiceTable.class);
 
     private final Corrosion corrosion;
     private final String source;
     private final Clock clock;
-    private final String nodeId;
-    private final String node;
 
     ForeignServiceTable(Corrosion corrosion, String source, Clock clock) {
         this.corrosion = corrosion;
         this.source = source;
         this.clock = clock;
-        this.nodeId = corrosion.actorId().toString();
-        this.node = corrosion.actorId().shortId();
     }
 
     /** Returns the instance ID in the table: IDs of services are unique only on their node. */
     String instanceId(String id) {
-        return id + "@" + node;
+        return id + "@" + corrosion.actorId().shortId();
     }
 
-    /** Writes an instance and its checks in one transaction. */
-    void put(ForeignService service) {
-        String instance = instanceId(service.id());
-        ForeignService.Address address = service.address();
+    /** Reverses {@link #instanceId}. Empty for an instance of another node. */
+    Optional<String> id(String instanceId) {
+        String suffix = instanceId("");
+        return instanceId.endsWith(suffix)
+                ? Optional.of(instanceId.substring(0, instanceId.length() - suffix.length()))
+                : Optional.empty();
+    }
+
+    /** Returns the IDs of the instances that have a row. */
+    List<String> ids() {
+        return own("instance_id").stream()
+                .flatMap(row -> id(String.valueOf(row.get(0))).stream())
+                .toList();
+    }
+
+    /** Returns whether a run of this node that started after the given time has written rows. */
+    boolean writtenAfter(long started) {
+        return own("node_started").stream().anyMatch(row -> row.get(0) instanceof Long run && run > started);
+    }
+
+    private List<Row> own(String columns) {
+        return corrosion.query(Statement.of(
+                "SELECT " + columns + " FROM services WHERE node_id = ? AND source = ?", nodeId(), source));
+    }
+
+    private List<Row> rows(String table, String id) {
+        return corrosion.query(Statement.of("SELECT * FROM " + table + " WHERE instance_id = ?", instanceId(id)));
+    }
+
+    /**
+     * Returns the statements that give the rows of an instance the wanted values; none if they have them.
+     *
+     * @param started start of this run of the node
+     * @param outputs output by check ID; written only with another change of the check
+     */
+    List<Statement> toPut(String id, ServiceColumns wanted, Instant started, Function<String, String> outputs) {
         List<Statement> statements = new ArrayList<>();
-        statements.add(Statement.of(
-                PUT,
-                instance,
-                service.namespace(),
-                service.name(),
-                nodeId,
-                startedMillis(),
-                address.host(),
-                address.port(),
-                "https".equals(address.scheme()),
-                address.scheme(),
-                address.zone(),
-                address.weight(),
-                JSON.writeToString(address.tags()),
-                JSON.writeToString(address.metadata()),
-                source,
-                service.maintenance() ? "OUT_OF_SERVICE" : "UP",
-                service.maintenance() ? "maintenance" : "",
-                clock.millis(),
-                clock.millis()));
-        statements.add(Statement.of("DELETE FROM checks WHERE instance_id = ?", instance));
-        for (ServiceCheck check : service.checks()) {
-            statements.add(Statement.of(
-                    PUT_CHECK,
-                    instance,
-                    check.id(),
-                    nodeId,
-                    check.kind().word(),
-                    check.initial().name(),
-                    "",
-                    CheckDefinitionJson.write(check),
-                    clock.millis()));
+        Map<String, Object> service = owned(id, wanted.service());
+        service.put("node_started", started.toEpochMilli());
+        service.put("source", source);
+        if (rows("services", id).stream().noneMatch(row -> has(row, service))) {
+            service.put("registered_at", clock.millis());
+            statements.add(upsert("services", service));
         }
-        corrosion.write(statements.toArray(Statement[]::new));
+        Map<String, Row> present = new HashMap<>();
+        rows("checks", id).forEach(row -> present.put(String.valueOf(row.get("check_id")), row));
+        for (Map<String, Object> columns : wanted.checks()) {
+            Map<String, Object> check = owned(id, columns);
+            String checkId = String.valueOf(check.get("check_id"));
+            Row row = present.remove(stored(checkId));
+            if (row == null || !has(row, check)) {
+                check.put("output", outputs.apply(checkId));
+                statements.add(upsert("checks", check));
+            }
+        }
+        for (Row row : present.values()) {
+            statements.add(Statement.of(
+                    "DELETE FROM checks WHERE instance_id = ? AND check_id = ?", instanceId(id), row.get("check_id")));
+        }
+        return statements;
     }
 
-    /** Returns whether the row of an instance exists. Other nodes delete the rows of nodes that are absent for long. */
-    boolean contains(String id) {
-        return !corrosion
-                .query(Statement.of("SELECT 1 FROM services WHERE instance_id = ?", instanceId(id)))
-                .isEmpty();
+    private Map<String, Object> owned(String id, Map<String, Object> columns) {
+        Map<String, Object> row = new TreeMap<>(columns);
+        row.put("instance_id", instanceId(id));
+        row.put("node_id", nodeId());
+        return row;
     }
 
-    void remove(String id) {
-        corrosion.write(
+    private static boolean has(Row row, Map<String, Object> values) {
+        return values.entrySet().stream()
+                .allMatch(value -> stored(value.getValue().toString()).equals(String.valueOf(row.get(value.getKey()))));
+    }
+
+    /** Replaces halves of surrogate pairs. The database cannot keep them, so their row would differ after each write. */
+    private static String stored(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+    }
+
+    private Statement upsert(String table, Map<String, Object> row) {
+        row.put("updated_at", clock.millis());
+        row.replaceAll((column, value) -> value instanceof String text ? stored(text) : value);
+        String updates = row.keySet().stream()
+                .filter(column ->
+                        !Set.of("instance_id", "check_id", "registered_at").contains(column))
+                .map(column -> column + " = excluded." + column)
+                .collect(Collectors.joining(", "));
+        return Statement.of(
+                "INSERT INTO " + table + " (" + String.join(", ", row.keySet()) + ") VALUES (?"
+                        + ", ?".repeat(row.size() - 1) + ") ON CONFLICT DO UPDATE SET " + updates,
+                row.values().toArray());
+    }
+
+    /** Returns the statements that remove an instance; none if it has no rows, or those of another source. */
+    List<Statement> toRemove(String id) {
+        List<Row> rows = rows("services", id);
+        if (rows.isEmpty()
+                ? rows("checks", id).isEmpty()
+                : !source.equals(rows.get(0).get("source"))) {
+            return List.of();
+        }
+        return List.of(
                 Statement.of("DELETE FROM services WHERE instance_id = ?", instanceId(id)),
                 Statement.of("DELETE FROM checks WHERE instance_id = ?", instanceId(id)));
     }
 
-    void status(String id, String checkId, CheckStatus status, String output) {
-        corrosion.write(Statement.of(
-                "UPDATE checks SET status = ?, output = ?, updated_at = ? WHERE instance_id = ? AND check_id = ?",
-                status.name(),
-                output,
-                clock.millis(),
-                instanceId(id),
-                checkId));
+    /** Returns whether the row of an instance is that of another source. */
+    boolean isTaken(String id) {
+        return rows("services", id).stream().anyMatch(row -> !source.equals(row.get("source")));
     }
 
-    /** Returns the services registered in earlier runs of this node, with the last status of their checks. */
-    List<ForeignService> load() {
-        List<ForeignService> services = new ArrayList<>();
-        for (Row row : corrosion.query(Statement.of(
-                "SELECT * FROM services WHERE node_id = ? AND source = ? ORDER BY instance_id", nodeId, source))) {
+    /** Executes statements, if there are any, in one transaction. */
+    void write(List<Statement> statements) {
+        if (!statements.isEmpty()) {
+            corrosion.write(statements.toArray(Statement[]::new));
+        }
+    }
+
+    /** Returns the services that have rows, with the last status of their checks. */
+    List<LocalService> load() {
+        List<LocalService> services = new ArrayList<>();
+        for (Row row : own("*")) {
             try {
-                services.add(service(row));
+                String id = id(String.valueOf(row.get("instance_id"))).orElseThrow();
+                List<Values> checks = rows("checks", id).stream()
+                        .<Values>map(check -> check::get)
+                        .toList();
+                services.add(ServiceColumns.read(id, false, row::get, checks));
+            } catch (CorrosionException e) {
+                throw e;
             } catch (RuntimeException e) {
                 log.warn("Ignoring an invalid service registration from an earlier run: {}", row, e);
             }
@@ -134,46 +177,7 @@ final class ForeignServiceTable {
         return services;
     }
 
-    private ForeignService service(Row row) {
-        String instance = text(row, "instance_id");
-        List<ServiceCheck> checks = new ArrayList<>();
-        for (Row check : corrosion.query(Statement.of(
-                "SELECT check_id, kind, status, definition FROM checks WHERE instance_id = ? ORDER BY check_id",
-                instance))) {
-            checks.add(CheckDefinitionJson.read(
-                    text(check, "check_id"),
-                    text(check, "kind"),
-                    CheckStatus.valueOf(text(check, "status")),
-                    text(check, "definition")));
-        }
-        Map<String, String> metadata = new TreeMap<>();
-        StandardJsonParser.INSTANCE
-                .parseMap(text(row, "metadata"))
-                .forEach((key, value) -> metadata.put(key, String.valueOf(value)));
-        return new ForeignService(
-                instance.substring(0, instance.length() - node.length() - 1),
-                text(row, "service"),
-                text(row, "namespace"),
-                new ForeignService.Address(
-                        text(row, "host"),
-                        Math.toIntExact(row.getLong("port")),
-                        text(row, "scheme"),
-                        text(row, "zone"),
-                        Math.toIntExact(row.getLong("weight")),
-                        StandardJsonParser.INSTANCE.parseList(text(row, "tags")).stream()
-                                .map(String::valueOf)
-                                .toList(),
-                        metadata),
-                "OUT_OF_SERVICE".equals(row.getString("status")),
-                checks);
-    }
-
-    /** Read each time, since a restarted context uses the node's next run. */
-    private long startedMillis() {
-        return corrosion.status().startedAt().toEpochMilli();
-    }
-
-    private static String text(Row row, String column) {
-        return Objects.requireNonNull(row.getString(column), column);
+    private String nodeId() {
+        return corrosion.actorId().toString();
     }
 }

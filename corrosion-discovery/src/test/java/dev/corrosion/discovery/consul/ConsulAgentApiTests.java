@@ -115,10 +115,11 @@ class ConsulAgentApiTests {
                 "{\"Name\": \"x\", \"Check\": {\"TTL\": \"9s\", \"OnFailure\": \"mail\"}}",
                 "Unknown field OnFailure in a check definition");
         assertRejected("{\"Name\": \"x\", \"Partition\": \"blue\"}", "Partitions are not supported");
-        assertRejected("{\"Name\": \"x\", \"Connect\": {}}", "Connect and Proxy are not supported");
+        assertRejected(
+                "{\"Name\": \"x\", \"Connect\": {\"SidecarService\": {}}}", "Connect and Proxy are not supported");
         assertThat(agent.node.query(Statement.of("SELECT * FROM services"))).isEmpty();
         assertThat(get("/v1/agent/service/register").statusCode()).isEqualTo(405);
-        assertThat(put("/v1/agent/check/register", "{}").statusCode()).isEqualTo(404);
+        assertThat(put("/v1/agent/check/register", "{}").statusCode()).isEqualTo(400);
     }
 
     @Test

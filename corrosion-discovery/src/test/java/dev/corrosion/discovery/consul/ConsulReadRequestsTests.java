@@ -81,6 +81,8 @@ class ConsulReadRequestsTests {
         agent.put("/v1/agent/maintenance?enable=true", "");
         assertResponse("/v1/health/service/web?passing", "[]");
         agent.put("/v1/agent/maintenance?enable=false", "");
+        assertResponse("/v1/health/service/web?passing", "[{}]");
+        agent.put("/v1/agent/service/maintenance/web-2?enable=false", "");
         assertResponse("/v1/health/service/web?passing", "[{}, {}]");
     }
 

@@ -19,12 +19,10 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import reactor.core.scheduler.Schedulers;
+import java.util.function.Consumer;
 
 /** Real node that offers the agent API on an HTTP port, with a client that sends requests like Consul's clients. */
 final class TestConsulAgent implements AutoCloseable {
@@ -40,13 +38,19 @@ final class TestConsulAgent implements AutoCloseable {
     private final HttpClient client = HttpClient.newHttpClient();
 
     TestConsulAgent(Path directory) {
+        this(directory, node -> {});
+    }
+
+    /** @param beforeRegistry what happens to the node before its registry starts */
+    TestConsulAgent(Path directory, Consumer<Corrosion> beforeRegistry) {
         node = Corrosion.open(CorrosionOptions.builder()
                 .database(directory.resolve("data.db"))
                 .schema(CatalogTables.SCHEMA.sql())
                 .host("127.0.0.1")
                 .port(0)
                 .build());
-        registry = new ForeignRegistry(node, Schedulers.boundedElastic(), Clock.systemUTC(), new Random(1));
+        beforeRegistry.accept(node);
+        registry = new ForeignRegistry(node);
         registry.start();
         HttpApiOptions options = new HttpApiOptions(
                 List.of(
@@ -64,8 +68,11 @@ final class TestConsulAgent implements AutoCloseable {
         return id + "@" + node.actorId().shortId();
     }
 
+    /** Also waits for the rows, which on a busy machine may be written after the answer. */
     HttpResponse<String> put(String path, String body) throws Exception {
-        return send("PUT", path, body, SECRET);
+        HttpResponse<String> response = send("PUT", path, body, SECRET);
+        registry.published().block();
+        return response;
     }
 
     HttpResponse<String> get(String path) throws Exception {

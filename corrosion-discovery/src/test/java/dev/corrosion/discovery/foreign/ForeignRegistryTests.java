@@ -8,6 +8,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.FakeCluster;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +23,10 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 @NullUnmarked
@@ -231,6 +237,50 @@ class ForeignRegistryTests {
         assertThat(status("web:http")).isEqualTo("CRITICAL");
         time.advanceTimeBy(Duration.ofSeconds(1));
         assertThat(status("web:http")).isEqualTo("PASSING");
+    }
+
+    @Test
+    void instanceWithoutAddressFollowsNode(@TempDir Path directory) throws Exception {
+        Path database = Files.createFile(directory.resolve("data.db"));
+        restartWith(database);
+        registry.register(service("fixed"));
+        registry.local().register(new LocalService(service("web"), true, "", ""), false);
+        cluster.changeHost(node, "127.0.0.2");
+        time.advanceTimeBy(TTL);
+        assertThat(column("SELECT host FROM services ORDER BY instance_id")).containsExactly("10.0.0.1", "127.0.0.2");
+        registry.stop();
+        cluster.changeHost(node, "127.0.0.3");
+        restartWith(database);
+        assertThat(column("SELECT host FROM services ORDER BY instance_id")).containsExactly("10.0.0.1", "127.0.0.3");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void warnsOnceAboutInstancesOfAbsentNodeAndRemovesThoseOfFormerIdentity(CapturedOutput output) {
+        node.write(Statement.of("INSERT INTO services (instance_id, node_id, source, host) VALUES"
+                + " ('db@lost', 'lost', 'api', '127.0.0.5'), ('db@former', 'former', 'api', '127.0.0.6')"));
+        OrphanedRows orphans = new OrphanedRows(node, new ForeignServiceTable(node, "api", clock), "former");
+        orphans.run();
+        assertThat(instances()).hasSize(2);
+        orphans.run();
+        orphans.run();
+        assertThat(instances()).containsExactly("db@lost");
+        assertThat(output).containsOnlyOnce("db@lost at 127.0.0.5").contains("register them again");
+    }
+
+    @Test
+    void mirrorRestoresDeletedRows() {
+        ForeignMirror mirror = new ForeignMirror(node, "consul", clock);
+        mirror.show(List.of(service("web")));
+        node.write(Statement.of("DELETE FROM services"));
+        mirror.show(List.of(service("web")));
+        assertThat(instances()).containsExactly("web@00000000");
+    }
+
+    private void restartWith(Path database) {
+        registry.stop();
+        cluster.setDatabase(database);
+        registry = registry(node);
     }
 
     private ForeignRegistry registry(Corrosion node) {

@@ -1,0 +1,36 @@
+package dev.corrosion.discovery.foreign;
+
+import java.util.List;
+
+/**
+ * An instance with what its node knows about the registration.
+ *
+ * @param followsNode whether it was registered without an address, and so has the current one of the node
+ * @param fields JSON object with the fields of Consul's API that have no column, or an empty string
+ * @param reason reason of its maintenance, or an empty string
+ */
+public record LocalService(ForeignService service, boolean followsNode, String fields, String reason) {
+
+    /** Key of the {@link #fields} in the column {@code metadata}. Consul reserves keys with this prefix. */
+    public static final String FIELDS_KEY = "consul-fields";
+
+    static LocalService of(ForeignService service) {
+        return new LocalService(service, false, "", "");
+    }
+
+    String id() {
+        return service.id();
+    }
+
+    LocalService withChecks(List<ServiceCheck> checks) {
+        return new LocalService(service.withChecks(checks), followsNode, fields, reason);
+    }
+
+    LocalService inMaintenance(boolean wanted, String why) {
+        return new LocalService(service.inMaintenance(wanted), followsNode, fields, wanted ? why : "");
+    }
+
+    LocalService onNode(String host) {
+        return followsNode ? new LocalService(service.withHost(host), true, fields, reason) : this;
+    }
+}

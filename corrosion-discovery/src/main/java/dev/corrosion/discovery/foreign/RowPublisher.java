@@ -1,0 +1,240 @@
+package dev.corrosion.discovery.foreign;
+
+import dev.corrosion.Corrosion;
+import dev.corrosion.NodeStatus;
+import dev.corrosion.Statement;
+import dev.corrosion.TableUpdate;
+import dev.corrosion.discovery.foreign.ForeignRegistry.CheckState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Keeps the rows of this node's instances equal to its {@link LocalServices}, whichever of the two has changed. Only this
+ * class waits for the writer: on one thread, without a lock, and with all changes that have come up meanwhile in one
+ * transaction.
+ */
+final class RowPublisher {
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    /** Limits the rate of writes if something keeps changing the rows. */
+    private static final Duration RESTORE_DELAY = Duration.ofMillis(50);
+
+    /** Time between two comparisons of all rows, for changes that were not reported. */
+    private static final Duration COMPARE_INTERVAL = Duration.ofSeconds(10);
+
+    private static final Logger log = LoggerFactory.getLogger(RowPublisher.class);
+
+    private final Corrosion corrosion;
+    private final ForeignServiceTable table;
+    private final LocalServices local;
+    private final Scheduler scheduler;
+
+    /** Guarded by this, like the fields below. */
+    private Batch next = new Batch();
+
+    private @Nullable Batch current;
+    private boolean timerSet;
+    private boolean stopped;
+    private boolean failing;
+    private Disposable watch = Disposables.disposed();
+    private Disposable comparisons = Disposables.disposed();
+
+    /** Start of this run of the node. */
+    private volatile @Nullable Instant started;
+
+    /** Instances whose rows are to be compared. */
+    private static final class Batch {
+
+        private final Set<String> ids = new HashSet<>();
+        private final Sinks.Empty<Void> done = Sinks.empty();
+        private boolean all;
+
+        /** Whether it has changes of this node, for which callers may wait. */
+        private boolean own;
+
+        void add(@Nullable String id) {
+            if (id == null || ids.size() >= ForeignRegistry.MAX_SERVICES) {
+                all = true;
+            } else {
+                ids.add(id);
+            }
+        }
+    }
+
+    RowPublisher(Corrosion corrosion, ForeignServiceTable table, RunningChecks checks, Scheduler scheduler) {
+        this.corrosion = corrosion;
+        this.table = table;
+        this.scheduler = scheduler;
+        this.local = new LocalServices(table, checks, this::changed);
+    }
+
+    LocalServices local() {
+        return local;
+    }
+
+    synchronized void start() {
+        stopped = false;
+        changed(null);
+        comparisons = scheduler.schedulePeriodically(
+                () -> {
+                    watch();
+                    compareLater(null, Duration.ZERO);
+                },
+                0,
+                COMPARE_INTERVAL.toMillis(),
+                TimeUnit.MILLISECONDS);
+    }
+
+    synchronized void stop() {
+        stopped = true;
+        comparisons.dispose();
+        watch.dispose();
+        next.done.tryEmitEmpty();
+        next = new Batch();
+    }
+
+    /** Completes when the changes that were made so far are in the tables, or fails with the next attempt to write them. */
+    synchronized Mono<Void> published() {
+        Batch last = next.own ? next : current;
+        return last != null && last.own && !stopped ? last.done.asMono() : Mono.empty();
+    }
+
+    /** Subscribes to the tables and to the address of the node, unless that subscription is still there. */
+    private void watch() {
+        Disposable.Swap subscription = Disposables.swap();
+        synchronized (this) {
+            if (stopped || !watch.isDisposed()) {
+                return;
+            }
+            watch = subscription;
+        }
+        Statement address = Statement.of(
+                "SELECT host FROM corrosion_members WHERE id = ?",
+                corrosion.actorId().toString());
+        subscription.update(Flux.defer(() ->
+                        Flux.merge(corrosion.updates("services"), corrosion.updates("checks"), corrosion.live(address)))
+                .doFinally(signal -> subscription.dispose())
+                .subscribe(this::observed, e -> log.debug("Watching the rows again within {}", COMPARE_INTERVAL, e)));
+    }
+
+    private void observed(Object event) {
+        if (event instanceof TableUpdate update && !update.key().isEmpty()) {
+            table.id(String.valueOf(update.key().get(0))).ifPresent(id -> compareLater(id, RESTORE_DELAY));
+        } else {
+            compareLater(null, RESTORE_DELAY);
+        }
+    }
+
+    /** @param id ID of an instance, or null for all */
+    private synchronized void changed(@Nullable String id) {
+        next.add(id);
+        if (!next.own) {
+            next.own = true;
+            scheduler.schedule(this::run);
+        }
+    }
+
+    private synchronized void compareLater(@Nullable String id, Duration delay) {
+        next.add(id);
+        runAfter(delay);
+    }
+
+    private synchronized void runAfter(Duration delay) {
+        if (!timerSet && !stopped) {
+            timerSet = true;
+            scheduler.schedule(
+                    () -> {
+                        synchronized (this) {
+                            timerSet = false;
+                        }
+                        run();
+                    },
+                    delay.toMillis(),
+                    TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void run() {
+        Batch batch;
+        synchronized (this) {
+            if (stopped || current != null) {
+                return;
+            }
+            batch = next;
+            current = batch;
+            next = new Batch();
+        }
+        try {
+            write(batch);
+            finish(null);
+            batch.done.tryEmitEmpty();
+        } catch (RuntimeException | Error e) {
+            finish(e);
+            batch.done.tryEmitError(e);
+        }
+    }
+
+    private synchronized void finish(@Nullable Throwable failure) {
+        current = null;
+        if (failure != null && !failing && !stopped) {
+            log.warn(
+                    "Failed to write the registrations of Consul's API to the catalogue; retrying every {}",
+                    RETRY_DELAY,
+                    failure);
+        } else if (failure == null && failing) {
+            log.info("The registrations of Consul's API are in the catalogue again");
+        }
+        failing = failure != null;
+        next.all |= failing;
+        if (next.own) {
+            scheduler.schedule(this::run);
+        } else if (next.all || !next.ids.isEmpty()) {
+            runAfter(failing ? RETRY_DELAY : RESTORE_DELAY);
+        }
+    }
+
+    private void write(Batch batch) {
+        Instant run = started;
+        if (batch.all || run == null) {
+            NodeStatus node = corrosion.status();
+            local.follow(node);
+            run = node.startedAt();
+            started = run;
+        }
+        if (batch.all) {
+            batch.ids.addAll(table.ids());
+            local.all().forEach(service -> batch.ids.add(service.id()));
+        }
+        List<Statement> statements = new ArrayList<>();
+        for (String id : batch.ids) {
+            Optional<ServiceColumns> wanted = local.checkpoint(id);
+            statements.addAll(wanted.isEmpty() ? table.toRemove(id) : table.toPut(id, wanted.get(), run, this::output));
+        }
+        table.write(statements);
+        if (!batch.own && !statements.isEmpty()) {
+            log.info(
+                    "Corrected {} rows that differed from what is registered with this node through Consul's API",
+                    statements.size());
+        }
+    }
+
+    private String output(String checkId) {
+        return local.check(checkId).map(CheckState::output).orElse("");
+    }
+}
