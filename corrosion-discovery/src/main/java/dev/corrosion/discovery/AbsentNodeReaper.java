@@ -1,15 +1,18 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
@@ -25,7 +28,10 @@ import reactor.core.scheduler.Schedulers;
  * after it was stopped or restarted, those of applications are deleted, unless they have connected again; those of Consul's API
  * get the status DOWN. If it does not answer, both get the status DOWN, which it resets at its next check after its return.
  *
- * <p>Only the present node with the lowest ID deletes rows; concurrent deletion by two nodes would be harmless. Rows of
+ * <p>An agent refuses applications until it has the data of the cluster. It deletes nothing meanwhile, and their time begins
+ * afterwards. Only it knows when that is, so others leave to it the applications of an agent that it has replaced.
+ *
+ * <p>Otherwise only the present node with the lowest ID deletes rows; concurrent deletion by two nodes would be harmless. Rows of
  * {@link Standing#KEPT} nodes are deleted after 6 hours at the earliest, because this node cannot tell whether it or
  * they are partitioned, but before membership forgets that they are down. A deleted node that is still running
  * registers again.
@@ -42,6 +48,14 @@ public final class AbsentNodeReaper implements AutoCloseable {
     /** Must be shorter than the time after which membership forgets nodes that are down. */
     private static final Duration KEPT_REAP_AFTER = Duration.ofHours(6);
 
+    /** The present node that started on the machine of a node when that went away, or later. */
+    private static final String SUCCESSOR = """
+            SELECT later.id FROM corrosion_members gone JOIN corrosion_members later
+                ON later.host = gone.host OR later.name = gone.name
+            WHERE gone.id = ? AND later.state IN ('ALIVE', 'SUSPECT')
+                AND later.started_at > max(gone.started_at, gone.since - ?)
+            ORDER BY later.host = gone.host DESC, later.name = gone.name DESC, later.started_at DESC LIMIT 1""";
+
     private static final Logger log = LoggerFactory.getLogger(AbsentNodeReaper.class);
 
     private final Corrosion corrosion;
@@ -49,6 +63,9 @@ public final class AbsentNodeReaper implements AutoCloseable {
     private final Clock clock;
     private final Map<String, Instant> absentSince = new HashMap<>();
     private final Disposable timer;
+
+    /** First check since which this node has accepted applications; null while it does not. */
+    private @Nullable Instant availableSince;
 
     /** Whether the last periodic check failed; used by the timer only. */
     private boolean failing;
@@ -58,6 +75,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
         this.corrosion = corrosion;
         this.reapAfter = reapAfter;
         this.clock = clock;
+        this.availableSince = corrosion.unavailable().isEmpty() ? Instant.MIN : null;
         this.timer = Flux.interval(CHECK_INTERVAL)
                 .onBackpressureDrop()
                 .publishOn(Schedulers.boundedElastic(), 1)
@@ -71,26 +89,37 @@ public final class AbsentNodeReaper implements AutoCloseable {
 
     /** Runs one check; called by the timer. */
     synchronized void check() {
+        if (corrosion.unavailable().isPresent()) {
+            availableSince = null;
+            absentSince.clear();
+            return;
+        }
         NodeAvailability nodes = NodeAvailability.of(corrosion.query(Statement.of(NodeAvailability.QUERY)));
         Set<String> absent = nodesWithRows();
         absent.removeIf(node -> isPresent(node, nodes));
         absentSince.keySet().retainAll(absent);
         Instant now = clock.instant();
         absent.forEach(node -> absentSince.putIfAbsent(node, now));
-        removeClientsOfEarlierRuns(now);
+        if (availableSince == null) {
+            availableSince = now;
+        }
+        if (!availableSince.plusSeconds(CLIENT_SECONDS).isAfter(now)) {
+            removeClientsOfEarlierRuns(now);
+        }
         unmarkClients();
-        if (isLowest(nodes)) {
-            absentSince.forEach((node, since) -> {
-                NodeAvailability.Node known = nodes.byId().get(node);
-                if (known == null || since.plusSeconds(CLIENT_SECONDS).isAfter(now)) {
-                    return;
-                }
-                if (known.hasLeft()) {
-                    removeClients(node, Long.MAX_VALUE);
-                } else if (known.standing() == Standing.OUT) {
-                    markClients(node, Long.MAX_VALUE);
-                }
-            });
+        boolean lowest = isLowest(nodes);
+        absentSince.forEach((node, since) -> {
+            if (since.plusSeconds(CLIENT_SECONDS).isAfter(now) || !decidesOnClients(node, lowest)) {
+                return;
+            }
+            NodeAvailability.Node known = nodes.byId().get(node);
+            if (known != null && known.hasLeft()) {
+                removeClients(node, Long.MAX_VALUE);
+            } else if (nodes.standing(node, null, false) == Standing.OUT) {
+                markClients(node, Long.MAX_VALUE);
+            }
+        });
+        if (lowest) {
             absentSince.forEach((node, since) -> {
                 Duration retention = retention(nodes.standing(node, null, false));
                 if (!since.plus(retention).isAfter(now)) {
@@ -98,6 +127,13 @@ public final class AbsentNodeReaper implements AutoCloseable {
                 }
             });
         }
+    }
+
+    private boolean decidesOnClients(String node, boolean lowest) {
+        List<Row> successor = corrosion.query(Statement.of(SUCCESSOR, node, CLIENT_SECONDS * 1000));
+        return successor.isEmpty()
+                ? lowest
+                : corrosion.actorId().toString().equals(successor.get(0).getString("id"));
     }
 
     private void removeClientsOfEarlierRuns(Instant now) {
@@ -120,7 +156,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
     private void markClients(String node, long startedBefore) {
         corrosion.write(Statement.of(
                 "UPDATE services SET status = 'DOWN', status_detail = ?"
-                        + " WHERE node_id = ? AND source IN (?, ?) AND node_started < ? AND status = 'UP'",
+                        + " WHERE node_id = ? AND source IN (?, ?) AND node_started < ? AND " + CatalogTables.SERVING,
                 WITHOUT_AGENT,
                 node,
                 CatalogTables.CLIENT,

@@ -117,7 +117,8 @@ final class CatalogBuilder {
      * Returns the current catalogue: the same object if nothing changed, null until services, checks and members have
      * all been read.
      */
-    @Nullable ServiceCatalog build() {
+    @Nullable
+    ServiceCatalog build() {
         NodeAvailability availability = nodes;
         if (availability == null || !servicesRead || !checksRead) {
             return null;
@@ -141,15 +142,13 @@ final class CatalogBuilder {
         if (rows == null) {
             return ServiceCatalog.ServiceEntry.NONE;
         }
-        Map<String, ServiceCatalog.InstanceEntry> old = new HashMap<>();
-        before.instances()
-                .forEach(entry -> old.put(String.valueOf(entry.instance().getInstanceId()), entry));
+        Map<ServiceCatalog.InstanceEntry, ServiceCatalog.InstanceEntry> old = new HashMap<>();
+        before.instances().forEach(entry -> old.put(entry, entry));
         List<ServiceCatalog.InstanceEntry> all = new ArrayList<>(rows.size());
         for (ServiceRow row : rows.values()) {
             ServiceCatalog.InstanceEntry entry = new ServiceCatalog.InstanceEntry(
                     row.instance().withStanding(standing(row, availability)), row.callable());
-            ServiceCatalog.InstanceEntry unchanged = old.get(row.id());
-            all.add(entry.equals(unchanged) ? unchanged : entry);
+            all.add(old.getOrDefault(entry, entry));
         }
         List<ServiceCatalog.InstanceEntry> instances = List.copyOf(all);
         return new ServiceCatalog.ServiceEntry(
@@ -177,9 +176,14 @@ final class CatalogBuilder {
 
     private Standing standing(ServiceRow row, NodeAvailability availability) {
         CorrosionServiceInstance instance = row.instance();
-        if (!ServiceStatus.UP.name().equals(instance.getStatus()) || criticalChecks.containsKey(row.id())) {
+        if (!(row.unhealthy() || ServiceStatus.UP.name().equals(instance.getStatus()))
+                || criticalChecks.containsKey(row.id())) {
             return Standing.OUT;
         }
-        return availability.standing(instance.getNodeId(), row.nodeStarted(), row.ofClient());
+        if (CatalogTables.CLIENT.equals(row.source()) && !availability.byId().containsKey(instance.getNodeId())) {
+            return Standing.KEPT; // its agent may have been replaced before this node joined
+        }
+        Standing ofNode = availability.standing(instance.getNodeId(), row.nodeStarted(), row.ofClient());
+        return row.unhealthy() && ofNode != Standing.OUT ? Standing.KEPT : ofNode;
     }
 }

@@ -25,6 +25,12 @@ public final class CatalogTables {
     /** Value of the column {@code source} for instances that were registered through Consul's API. */
     public static final String API = "api";
 
+    /** Start of {@code status_detail} if an instance is DOWN only by its health indicators; see {@link Standing#KEPT}. */
+    public static final String UNHEALTHY = "unhealthy: ";
+
+    /** SQL condition for rows whose status allows calls, at least as a last resort. */
+    static final String SERVING = "(status = 'UP' OR status = 'DOWN' AND status_detail GLOB '" + UNHEALTHY + "*')";
+
     /** Nodes that went down within this many milliseconds of each other count as lost together. */
     static final long LOST_TOGETHER_MILLIS = 60_000;
 
@@ -102,15 +108,18 @@ public final class CatalogTables {
                     typeof(s.port) = 'integer' AND s.port BETWEEN 1 AND 65535 AND typeof(s.host) = 'text'
                         AND s.host <> '' AND s.host NOT GLOB '*[^]A-Za-z0-9._:%%[-]*' AS callable,
                     CASE
-                    WHEN s.status <> 'UP' THEN 'OUT'
+                    WHEN NOT %2$s THEN 'OUT'
                     WHEN EXISTS (SELECT 1 FROM checks c
                         WHERE c.instance_id = s.instance_id AND c.status = 'CRITICAL') THEN 'OUT'
                     WHEN n.node_id IS NULL THEN CASE
+                        WHEN s.source = 'client' THEN 'KEPT'
                         WHEN (SELECT count(*) FROM corrosion_members WHERE state IN ('ALIVE', 'SUSPECT')) > 1 THEN 'OUT'
                         ELSE 'KEPT' END
-                    WHEN s.source IN ('client', 'api') AND (n.state = 'LEFT' OR s.node_started < n.started_at) THEN 'SUSPECT'
+                    WHEN s.source IN ('client', 'api') AND (n.state = 'LEFT' OR s.node_started < n.started_at)
+                        THEN iif(s.status = 'UP', 'SUSPECT', 'KEPT')
                     WHEN s.node_started < n.started_at THEN 'OUT'
                     WHEN s.source IN ('client', 'api') AND n.state = 'DOWN' THEN 'KEPT'
+                    WHEN s.status <> 'UP' AND n.standing < 3 THEN 'KEPT'
                     WHEN n.standing = 0 THEN 'UP'
                     WHEN n.standing = 1 THEN 'SUSPECT'
                     WHEN n.standing = 2 THEN 'KEPT'
@@ -123,7 +132,7 @@ public final class CatalogTables {
                 FROM (SELECT *, max(standing) FILTER (WHERE callable AND standing <> 'OUT')
                         OVER (PARTITION BY namespace, service COLLATE BINARY) AS best FROM service_instances)
                 WHERE callable AND standing = best;
-            """.formatted(LOST_TOGETHER_MILLIS);
+            """.formatted(LOST_TOGETHER_MILLIS, SERVING);
 
     /** Schema to contribute to the node. All NOT NULL columns have a default, as replicated tables require. */
     public static final CorrosionSchema SCHEMA = new CorrosionSchema("corrosion-discovery", TABLES + VIEWS);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
@@ -112,25 +113,42 @@ record ServiceCatalog(
 
     private static ServiceChangedEvent change(
             String service, List<ServiceInstance> before, List<ServiceInstance> after) {
-        Map<String, ServiceInstance> old = byId(before);
-        Map<String, ServiceInstance> now = byId(after);
+        // Instances that share an ID are told apart by their address.
+        Set<String> shared = sharedIds(before);
+        shared.addAll(sharedIds(after));
+        Function<ServiceInstance, String> identity =
+                one -> shared.contains(id(one)) ? id(one) + " " + one.getUri() : id(one);
+        Map<String, ServiceInstance> old = byId(before, identity);
+        Map<String, ServiceInstance> now = byId(after, identity);
         return new ServiceChangedEvent(
                 service,
                 after,
-                after.stream().filter(i -> !old.containsKey(id(i))).toList(),
-                before.stream().filter(i -> !now.containsKey(id(i))).toList(),
+                after.stream().filter(i -> !old.containsKey(identity.apply(i))).toList(),
+                before.stream().filter(i -> !now.containsKey(identity.apply(i))).toList(),
                 after.stream()
-                        .filter(i -> old.containsKey(id(i)) && !i.equals(old.get(id(i))))
+                        .filter(i -> old.containsKey(identity.apply(i)) && !i.equals(old.get(identity.apply(i))))
                         .toList());
     }
 
-    private static Map<String, ServiceInstance> byId(List<ServiceInstance> instances) {
+    private static Map<String, ServiceInstance> byId(
+            List<ServiceInstance> instances, Function<ServiceInstance, String> identity) {
         Map<String, ServiceInstance> byId = new HashMap<>();
-        instances.forEach(instance -> byId.put(id(instance), instance));
+        instances.forEach(instance -> byId.put(identity.apply(instance), instance));
         return byId;
     }
 
     private static String id(ServiceInstance instance) {
         return String.valueOf(instance.getInstanceId());
+    }
+
+    private static Set<String> sharedIds(List<ServiceInstance> instances) {
+        Set<String> seen = new HashSet<>();
+        Set<String> shared = new HashSet<>();
+        for (ServiceInstance instance : instances) {
+            if (!seen.add(id(instance))) {
+                shared.add(id(instance));
+            }
+        }
+        return shared;
     }
 }

@@ -15,22 +15,26 @@ import org.springframework.boot.json.JsonParser;
 /**
  * Parsed row of the table {@code services}.
  *
+ * @param id its {@linkplain InstanceKey key} in the table
  * @param key {@linkplain ServiceName#normalize normalized name} of its service
  * @param instance the instance, with standing {@link Standing#UP}
  * @param nodeStarted value of the column {@code node_started}: start time of the node that wrote the row; not validated
- * @param ofClient whether it was registered by another process that uses the node as its agent
+ * @param source how it was registered
+ * @param unhealthy whether it is DOWN only by its health indicators
  * @param callable whether host and port are valid, as in the view {@code service_instances}
  */
 record ServiceRow(
+        String id,
         String key,
         CorrosionServiceInstance instance,
         @Nullable Object nodeStarted,
-        boolean ofClient,
+        String source,
+        boolean unhealthy,
         boolean callable) {
 
     static final String COLUMNS =
             "instance_id, service, service_group, node_id, node_started, host, port, secure, scheme,"
-                    + " zone, version, weight, tags, metadata, source, status";
+                    + " zone, version, weight, tags, metadata, source, status, status_detail";
 
     private static final Pattern HOST = Pattern.compile("[]\\[A-Za-z0-9._:%-]+");
     private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*");
@@ -62,7 +66,7 @@ record ServiceRow(
         String service = ServiceName.hostOrOriginal(text(row, "service"));
         try {
             CorrosionServiceInstance instance = new CorrosionServiceInstance(
-                    id,
+                    InstanceKey.instanceId(id),
                     service,
                     text(row, "node_id"),
                     addressed ? host : "",
@@ -74,10 +78,14 @@ record ServiceRow(
                     text(row, "status"),
                     Standing.UP);
             return new ServiceRow(
+                    id,
                     ServiceName.normalize(service),
                     instance,
                     row.get("node_started"),
-                    CLIENTS.contains(text(row, "source")),
+                    text(row, "source"),
+                    ServiceStatus.DOWN.name().equals(instance.getStatus())
+                            && row.columns().contains("status_detail")
+                            && text(row, "status_detail").startsWith(CatalogTables.UNHEALTHY),
                     callable);
         } catch (IllegalArgumentException e) {
             warnings.logInvalidRow(id, String.valueOf(e.getMessage()), row);
@@ -85,8 +93,9 @@ record ServiceRow(
         }
     }
 
-    String id() {
-        return String.valueOf(instance.getInstanceId());
+    /** Returns whether it was registered by another process that uses the node as its agent. */
+    boolean ofClient() {
+        return CLIENTS.contains(source);
     }
 
     private static String scheme(String id, Row row, InvalidRowLogger warnings) {

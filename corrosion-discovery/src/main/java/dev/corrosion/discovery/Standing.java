@@ -19,10 +19,11 @@ public enum Standing {
     /**
      * Its node went down together with at least as many nodes as are left, so this node is more likely to be
      * partitioned. The last known state is kept. Or its node is the agent of the application and went down less than
-     * 30 s ago, while the application may still run. Called only if no instance is {@link #UP} or {@link #SUSPECT}.
+     * 30 s ago, while the application may still run. Or a health indicator of the application fails, perhaps for a dependency
+     * that all instances share. Called only if no instance is {@link #UP} or {@link #SUSPECT}.
      */
     KEPT,
 
-    /** Its status is not UP, a check is critical, or its node has left, is down, or has restarted since. */
+    /** Its status is not UP for another reason, a check is critical, or its node has left, is down, or has restarted since. */
     OUT
 }

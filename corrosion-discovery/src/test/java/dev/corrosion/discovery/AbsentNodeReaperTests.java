@@ -1,6 +1,9 @@
 package dev.corrosion.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
@@ -12,6 +15,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -147,6 +151,57 @@ class AbsentNodeReaperTests {
 
         advance(Duration.ofSeconds(1));
         assertThat(clients()).containsExactly("api DOWN");
+    }
+
+    @Test
+    void keepsClientsOfReplacedAgentUntilTheyCouldUseTheNewOne() {
+        writeClients();
+        cluster.state(remoteNode, Member.State.LEFT);
+        Corrosion replacement = unavailable(cluster.join(3, START.plusSeconds(1)));
+        try (AbsentNodeReaper ofReplacement = new AbsentNodeReaper(replacement, REAP_AFTER, clock)) {
+            for (int minute = 0; minute < 3; minute++) {
+                advance(Duration.ofMinutes(1));
+                ofReplacement.check();
+            }
+            doReturn(Optional.empty()).when(replacement).unavailable();
+            ofReplacement.check();
+            assertThat(clients()).containsExactly("api UP", "client UP");
+
+            advance(Duration.ofSeconds(30));
+            ofReplacement.check();
+            assertThat(clients()).containsExactly("api DOWN");
+        }
+    }
+
+    @Test
+    void deletesNothingWithoutTheDataOfTheCluster() {
+        cluster.removeMember(remoteNode);
+        try (AbsentNodeReaper ofNewNode =
+                new AbsentNodeReaper(unavailable(cluster.join(0, START)), Duration.ZERO, clock)) {
+            ofNewNode.check();
+        }
+        assertThat(rows()).hasSize(4);
+    }
+
+    @Test
+    void keepsClientsOfUnknownAgentOnlyForAWhile() {
+        Statement called =
+                Statement.of("SELECT 1 FROM service_instances WHERE source = 'client' AND standing = 'KEPT'");
+        writeClients();
+        cluster.write(Statement.of("UPDATE services SET status = 'DOWN', status_detail = 'unhealthy: db DOWN'"));
+        cluster.join(3, START);
+        cluster.removeMember(remoteNode);
+        reaper.check();
+        assertThat(cluster.query(called)).hasSize(1);
+
+        advance(Duration.ofSeconds(30));
+        assertThat(cluster.query(called)).isEmpty();
+    }
+
+    private static Corrosion unavailable(Corrosion node) {
+        Corrosion copying = mock(Corrosion.class, delegatesTo(node));
+        doReturn(Optional.of("it copies")).when(copying).unavailable();
+        return copying;
     }
 
     private void writeClients() {

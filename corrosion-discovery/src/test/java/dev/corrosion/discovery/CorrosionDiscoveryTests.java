@@ -151,7 +151,11 @@ class CorrosionDiscoveryTests {
     void changesReportAddedUpdatedAndRemovedInstances() {
         StepVerifier.create(discovery.changes())
                 .assertNext(event -> assertThat(event.added()).hasSize(1))
-                .then(() -> cluster.write(Statement.of("UPDATE services SET host = 'elsewhere'")))
+                .then(() -> remoteRegistry.register(remoteRegistry
+                        .registration("orders")
+                        .host("elsewhere")
+                        .port(9000)
+                        .build()))
                 .assertNext(event -> assertThat(event.updated())
                         .extracting(ServiceInstance::getHost)
                         .containsExactly("elsewhere"))
@@ -193,6 +197,8 @@ class CorrosionDiscoveryTests {
     void keepsLastSnapshotWhileNodeIsStoppedAndResumesAfterwards() {
         var client = new CorrosionDiscoveryClient(discovery, 0);
 
+        remoteRegistry.close(); // it would restore its row
+        cluster.write(ServiceRows.instance(remoteNode, "orders", "one", 9000));
         cluster.stop();
         cluster.write(Statement.of("UPDATE services SET port = 9999"));
 

@@ -57,10 +57,11 @@ final class RandomCatalogHistory {
             case 0, 1 -> changeMember();
             case 2 -> takeNodesDown();
             case 3 -> changeCheck();
-            case 4 ->
+            case 4, 5 ->
                 write(
-                        "UPDATE services SET status = ? WHERE instance_id = ?",
-                        anyOf("UP", "UP", "UP", "UP", "DOWN", "up"),
+                        "UPDATE services SET status = ?, status_detail = ? WHERE instance_id = ?",
+                        anyOf("UP", "UP", "DOWN", "DOWN", "DOWN", "up"),
+                        anyOf("", "unhealthy: db DOWN", "unhealthy: ", "Unhealthy: db"),
                         instanceId());
             case 6 ->
                 random.nextInt(3) == 0

@@ -53,6 +53,7 @@ final class ActuatorHealth implements ApplicationHealth {
     private final @Nullable String groupName;
     private final HealthContributors contributors;
     private final @Nullable ReactiveHealthContributors reactive;
+    private volatile String running = "";
 
     /** @param groupName name of the health group to use, or null for the overall health */
     ActuatorHealth(
@@ -72,18 +73,31 @@ final class ActuatorHealth implements ApplicationHealth {
     public HealthReport check() {
         Map<String, Status> statuses = new TreeMap<>();
         for (String name : includedNames()) {
+            running = name;
             HealthDescriptor health =
                     groupName == null ? endpoint.healthForPath(name) : endpoint.healthForPath(groupName, name);
             if (health != null) {
                 statuses.put(name, health.getStatus());
             }
         }
+        running = "";
         if (statuses.isEmpty()) {
             return HealthReport.UP;
         }
         ServiceStatus status =
                 status(group.getStatusAggregator().getAggregateStatus(new LinkedHashSet<>(statuses.values())));
+        if (status == ServiceStatus.DOWN && statuses.containsValue(Status.OUT_OF_SERVICE)) {
+            status =
+                    ServiceStatus
+                            .OUT_OF_SERVICE; // deliberate, so that a failure beside it must not make the instance a
+            // last resort
+        }
         return status == ServiceStatus.UP ? HealthReport.UP : new HealthReport(status, detail(statuses));
+    }
+
+    @Override
+    public String waitingFor() {
+        return running;
     }
 
     private Set<String> includedNames() {

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.autoconfigure;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.registration.AdvertisedHost;
 import dev.corrosion.discovery.registration.ApplicationHealth;
@@ -12,11 +13,14 @@ import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import dev.corrosion.discovery.registration.HandMadeRegistrations;
 import dev.corrosion.discovery.registration.HealthSource;
 import dev.corrosion.discovery.registration.Machine;
+import dev.corrosion.discovery.registration.Network;
 import dev.corrosion.discovery.registration.RegistrationCallbacks;
 import dev.corrosion.discovery.registration.RegistrationRules;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -57,11 +61,29 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties(CorrosionRegistrationProperties.class)
 public final class CorrosionRegistrationAutoConfiguration {
 
+    /** Second name of the machine's bean, unless the application declares its own, whose host is then not searched again. */
+    private static final String FOUND_MACHINE = "corrosionFoundMachine";
+
     @Bean(destroyMethod = "close")
     @Fallback
     @ConditionalOnMissingBean
-    CorrosionServiceRegistry corrosionServiceRegistry(Corrosion corrosion, Machine machine) {
-        return new CorrosionServiceRegistry(corrosion, machine);
+    CorrosionServiceRegistry corrosionServiceRegistry(
+            Corrosion corrosion,
+            Machine machine,
+            CorrosionRegistrationProperties properties,
+            ApplicationContext context,
+            ObjectProvider<WebServerDetails> web,
+            InetUtils network) {
+        if (!context.containsBean(FOUND_MACHINE)) {
+            return new CorrosionServiceRegistry(corrosion, machine);
+        }
+        Environment environment = context.getEnvironment();
+        List<Network> networks = PreferredNetworks.of(properties, environment).values().stream()
+                .map(Network::parse)
+                .toList();
+        Function<List<Network>, String> search =
+                hostSearch(corrosion, properties, environment, web.getIfAvailable(), network);
+        return new CorrosionServiceRegistry(corrosion, machine, () -> search.apply(networks));
     }
 
     /** One bean for each registry, so that closing a child context does not remove registrations made elsewhere. */
@@ -80,7 +102,7 @@ public final class CorrosionRegistrationAutoConfiguration {
                 properties.deregisterDelay());
     }
 
-    @Bean
+    @Bean({"corrosionMachine", FOUND_MACHINE})
     @ConditionalOnMissingBean
     Machine corrosionMachine(
             Corrosion corrosion,
@@ -90,16 +112,19 @@ public final class CorrosionRegistrationAutoConfiguration {
             InetUtils network) {
         RegistrationPropertyValidator.validate(properties);
         return new MachineRowFactory(environment)
-                .machine(properties, host(corrosion, properties, environment, web.getIfAvailable(), network));
+                .machine(
+                        properties,
+                        PreferredNetworks.of(properties, environment)
+                                .find(hostSearch(corrosion, properties, environment, web.getIfAvailable(), network)));
     }
 
-    private static String host(
+    private static Function<List<Network>, String> hostSearch(
             Corrosion corrosion,
             CorrosionRegistrationProperties properties,
             Environment environment,
             @Nullable WebServerDetails web,
             InetUtils network) {
-        return PreferredNetworks.of(properties, environment).find(networks -> new AdvertisedHost(
+        return networks -> new AdvertisedHost(
                         properties.hostname(),
                         properties.ipAddress(),
                         properties.preferIpAddress(),
@@ -108,7 +133,7 @@ public final class CorrosionRegistrationAutoConfiguration {
                         reachableAddress(corrosion),
                         MachineRowFactory.networkIsConfigured(environment),
                         () -> network.findFirstNonLoopbackHostInfo().getIpAddress())
-                .find());
+                .find();
     }
 
     /**
@@ -116,12 +141,14 @@ public final class CorrosionRegistrationAutoConfiguration {
      * node; otherwise the one from which this application connects to the agent.
      */
     private static InetSocketAddress reachableAddress(Corrosion corrosion) {
-        return corrosion instanceof CorrosionClient client
-                ? client.localAddress()
-                        .filter(address -> !address.isLoopbackAddress())
-                        .map(address -> new InetSocketAddress(address, 0))
-                        .orElseGet(() -> client.status().address())
-                : corrosion.status().address();
+        InetSocketAddress node = corrosion.status().address();
+        if (!(corrosion instanceof CorrosionClient client)) {
+            return node;
+        }
+        InetAddress local = client.localAddress()
+                .orElseThrow(() -> new CorrosionException(
+                        "The address of this application is unknown, since its agent does not answer"));
+        return local.isLoopbackAddress() ? node : new InetSocketAddress(local, 0);
     }
 
     /** Returns the configured address of the web server, which may be in a child context. */

@@ -19,7 +19,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param namespace Namespace in which services are registered and looked up. Services in other namespaces are not
  *     visible.
  * @param serviceName Name of the service to register. Default: spring.application.name.
- * @param instanceId ID of this instance, unique in the cluster. Default: service name, short ID of the node and port,
+ * @param instanceId ID of this instance, as callers see it. Default: service name, short ID of the node and port,
  *     separated by colons.
  * @param hostname Host name at which callers reach this application. Default: an IP address, see preferred-networks.
  * @param ipAddress IP address at which callers reach this application, used if no hostname is set or prefer-ip-address
@@ -94,7 +94,7 @@ public record CorrosionRegistrationProperties(
     public record Health(
             @DefaultValue("true") boolean enabled,
             @Nullable String group,
-            @DefaultValue("500ms") Duration interval,
+            @DefaultValue("10s") Duration interval,
             @DefaultValue("5s") Duration timeout) {}
 
     /**

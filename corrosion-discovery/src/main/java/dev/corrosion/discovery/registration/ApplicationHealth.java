@@ -9,4 +9,9 @@ public interface ApplicationHealth {
 
     /** Runs the check. An exception or a timeout counts as DOWN. */
     HealthReport check();
+
+    /** Returns the name of what a running {@link #check} waits for, or an empty string. Called by another thread after a timeout. */
+    default String waitingFor() {
+        return "";
+    }
 }

@@ -6,21 +6,23 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.TableUpdate;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.CatalogTables;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.json.JsonWriter;
 import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * Writes the rows of this application to the tables {@code services} and {@code machines}. Rows that are already up to date
@@ -36,28 +38,9 @@ final class CatalogWriter {
 
     private static final Duration CLIENT_CHECK_INTERVAL = Duration.ofMinutes(1);
 
-    private static final JsonWriter<Object> JSON = JsonWriter.standard();
+    private static final Duration ADDRESS_CHECK_INTERVAL = Duration.ofSeconds(2);
 
-    private static final String UPSERT_SERVICE = """
-            INSERT INTO services (instance_id, namespace, service, service_group, node_id, node_started, host, port,
-                secure, scheme, zone, version, weight, tags, metadata, source, status, status_detail,
-                registered_at, updated_at)
-            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
-            ON CONFLICT (instance_id) DO UPDATE SET namespace = excluded.namespace, service = excluded.service,
-                service_group = excluded.service_group, node_id = excluded.node_id,
-                node_started = excluded.node_started, host = excluded.host, port = excluded.port,
-                secure = excluded.secure, scheme = excluded.scheme, zone = excluded.zone, version = excluded.version,
-                weight = excluded.weight, tags = excluded.tags, metadata = excluded.metadata,
-                status = excluded.status, status_detail = excluded.status_detail,
-                registered_at = excluded.registered_at, updated_at = excluded.updated_at, source = excluded.source
-            WHERE (services.source, services.namespace, services.service, services.service_group, services.node_id,
-                services.node_started, services.host, services.port, services.secure, services.scheme, services.zone,
-                services.version, services.weight, services.tags, services.metadata, services.status,
-                services.status_detail)
-                IS NOT (excluded.source, excluded.namespace, excluded.service, excluded.service_group, excluded.node_id,
-                excluded.node_started, excluded.host, excluded.port, excluded.secure, excluded.scheme, excluded.zone,
-                excluded.version, excluded.weight, excluded.tags, excluded.metadata, excluded.status,
-                excluded.status_detail)""";
+    private static final JsonWriter<Object> JSON = JsonWriter.standard();
 
     private static final String UPSERT_MACHINE = """
             INSERT INTO machines (node_id, name, host, addresses, cluster_address, region, zone, version, metadata,
@@ -75,6 +58,13 @@ final class CatalogWriter {
     private final Machine machine;
     private final Supplier<String> host;
     private final Clock clock;
+    private final Supplier<List<String>> addresses;
+
+    /** Rows by instance ID, until they are deleted. */
+    private final Map<String, OwnedRow> rows = new ConcurrentHashMap<>();
+
+    /** Does not wait for an agent, since it may be stopped at the same time as this application. */
+    private final Corrosion remover;
 
     /** Client of the agent; null if this application has its own node. */
     private final @Nullable CorrosionClient client;
@@ -86,6 +76,9 @@ final class CatalogWriter {
         this.host = host;
         this.clock = clock;
         this.client = corrosion instanceof CorrosionClient agent ? agent : null;
+        this.remover = client == null ? corrosion : client.withoutWaiting();
+        this.addresses =
+                machine.addresses().equals(Machine.currentAddresses()) ? Machine::currentAddresses : machine::addresses;
     }
 
     /** Returns the ID of the node to which the instances belong. It changes with the agent. */
@@ -111,112 +104,68 @@ final class CatalogWriter {
      * Inserts or updates the row of an instance. Reads the node's start time each time, since a restarted context uses
      * the node's next run.
      *
-     * @throws IllegalStateException if a present node has registered an instance with the same ID
+     * @return whether the row was missing or different
      */
-    void put(CorrosionRegistration registration, HealthReport report) {
+    boolean put(CorrosionRegistration registration, HealthReport report) {
         NodeStatus node = corrosion.status();
-        requireUnusedInstanceId(registration.getInstanceId(), node);
+        Map<String, Object> columns = new LinkedHashMap<>();
+        columns.put("namespace", registration.getNamespace());
+        columns.put("service", registration.getServiceId());
+        columns.put("service_group", registration.getGroup());
+        columns.put("node_id", node.actorId().toString());
+        columns.put("node_started", startedMillis(node));
+        columns.put("host", registration.address());
+        columns.put("port", (long) registration.getPort());
+        columns.put("secure", registration.isSecure() ? 1L : 0L);
+        columns.put("scheme", registration.getScheme());
+        columns.put("zone", registration.getZone());
+        columns.put("version", registration.getVersion());
+        columns.put("weight", (long) registration.getWeight());
+        columns.put("tags", JSON.writeToString(registration.getTags()));
+        columns.put("metadata", JSON.writeToString(sorted(registration.ownMetadata())));
+        columns.put("source", client == null ? "" : CatalogTables.CLIENT);
+        columns.put("status", report.status().name());
+        columns.put("status_detail", report.detail());
+
         long now = clock.millis();
-        String nodeId = node.actorId().toString();
-        if (client != null) {
-            client.onDisconnect(registration.getInstanceId(), delete(registration.getInstanceId(), nodeId));
-        }
-        Statement service = Statement.of(
-                UPSERT_SERVICE,
-                registration.getInstanceId(),
-                registration.getNamespace(),
-                registration.getServiceId(),
-                registration.getGroup(),
-                nodeId,
-                startedMillis(node),
-                registration.address(),
-                registration.getPort(),
-                registration.isSecure(),
-                registration.getScheme(),
-                registration.getZone(),
-                registration.getVersion(),
-                registration.getWeight(),
-                JSON.writeToString(registration.getTags()),
-                JSON.writeToString(new TreeMap<>(registration.ownMetadata())),
-                client == null ? "" : CatalogTables.CLIENT,
-                report.status().name(),
-                report.detail(),
-                now,
-                now);
-        if (client == null) {
-            corrosion.write(service, upsertMachine(node));
-        } else {
-            corrosion.write(service);
-        }
-    }
-
-    private static Statement delete(String instanceId, String nodeId) {
-        return Statement.of("DELETE FROM services WHERE instance_id = ? AND node_id = ?", instanceId, nodeId);
-    }
-
-    private void requireUnusedInstanceId(String instanceId, NodeStatus node) {
-        List<Row> rows = corrosion.query(Statement.of(
-                "SELECT node_id FROM services WHERE instance_id = ? AND node_id <> ? AND source IS NOT ?",
-                instanceId,
-                node.actorId().toString(),
-                // With an agent, its own row may still belong to the one that it used before.
-                client == null ? null : CatalogTables.CLIENT));
-        Set<String> present = node.members().stream()
-                .filter(Member::isPresent)
-                .map(member -> member.id().toString())
-                .collect(Collectors.toSet());
-        for (Row row : rows) {
-            if (present.contains(row.getString("node_id"))) {
-                throw new IllegalStateException("Instance ID '" + instanceId + "' is in use by node "
-                        + row.getString("node_id") + "; set another corrosion.discovery.instance-id, or remove it");
-            }
-        }
-    }
-
-    void updateStatus(String instanceId, HealthReport report) {
-        corrosion.write(updateStatus(instanceId, report.status().name(), report.detail()));
-    }
-
-    private Statement updateStatus(String instanceId, String status, String detail) {
-        return Statement.of(
-                "UPDATE services SET status = ?, status_detail = ?, updated_at = ? WHERE instance_id = ? AND node_id = ?",
-                status,
-                detail,
-                clock.millis(),
-                instanceId,
-                nodeId());
+        return rows.computeIfAbsent(registration.getInstanceId(), id -> new OwnedRow(corrosion, id, now))
+                .write(columns, now);
     }
 
     /**
      * Deletes the rows of instances, and waits until all present members have persisted that or the timeout expires.
      */
     DeregistrationResult remove(List<String> instanceIds, Duration timeout) {
-        String nodeId = nodeId();
-        DeregistrationResult result =
-                writeAndAwaitAcknowledgement(instanceIds.stream().map(id -> delete(id, nodeId)), timeout);
+        return writeAndAwaitAcknowledgement(owned(instanceIds).map(OwnedRow::deletion), timeout);
+    }
+
+    /** Forgets an instance whose row was removed, and which has not been registered again. */
+    void release(String instanceId) {
+        rows.remove(instanceId);
         if (client != null) {
-            instanceIds.forEach(id -> client.onDisconnect(id));
+            client.onDisconnect(instanceId);
         }
-        return result;
     }
 
     /** Sets the status of instances instead of deleting their rows, and waits as {@link #remove} does. */
     DeregistrationResult deactivate(List<String> instanceIds, HealthReport last, Duration timeout) {
         return writeAndAwaitAcknowledgement(
-                instanceIds.stream().map(id -> updateStatus(id, last.status().name(), last.detail())), timeout);
+                owned(instanceIds).map(row -> row.statusUpdate(last, clock.millis())), timeout);
+    }
+
+    private Stream<OwnedRow> owned(List<String> instanceIds) {
+        return instanceIds.stream().map(rows::get).filter(Objects::nonNull);
     }
 
     private DeregistrationResult writeAndAwaitAcknowledgement(Stream<Statement> statements, Duration timeout) {
         Statement[] all = statements.toArray(Statement[]::new);
         int otherMembers = (int)
-                corrosion.status().members().stream().filter(Member::isPresent).count();
+                remover.status().members().stream().filter(Member::isPresent).count();
         if (otherMembers == 0 || otherMembers > MAX_ACKNOWLEDGEMENTS || timeout.toMillis() < 1) {
-            corrosion.write(all);
+            remover.write(all);
             return otherMembers == 0 ? DeregistrationResult.NO_MEMBERS : DeregistrationResult.NOT_REQUESTED;
         }
-        return corrosion
-                        .write(new Acknowledgement(otherMembers, 1, timeout), all)
-                        .sufficient()
+        return remover.write(new Acknowledgement(otherMembers, 1, timeout), all).sufficient()
                 ? DeregistrationResult.ACKNOWLEDGED
                 : DeregistrationResult.NOT_ACKNOWLEDGED;
     }
@@ -243,22 +192,7 @@ final class CatalogWriter {
         return startedMillis(corrosion.status());
     }
 
-    /** Returns the hosts of those instances that the given run of this node has registered, by instance ID. */
-    Map<String, String> registeredHosts(Collection<String> instanceIds, long started) {
-        return corrosion
-                .query(Statement.of(
-                        "SELECT instance_id, host FROM services WHERE node_id = ? AND node_started = ?"
-                                + " AND instance_id IN (SELECT value FROM json_each(?))",
-                        nodeId(),
-                        started,
-                        JSON.writeToString(instanceIds)))
-                .stream()
-                .collect(Collectors.toMap(
-                        row -> String.valueOf(row.getString("instance_id")),
-                        row -> String.valueOf(row.getString("host"))));
-    }
-
-    /** Compares the row of the machine with the given run of this node. A row with another host is outdated. */
+    /** Compares the row of the machine with the given run of this node. A row with other addresses is outdated. */
     MachineRowState machineRowState(long started) {
         if (client != null) {
             return MachineRowState.CURRENT;
@@ -266,14 +200,16 @@ final class CatalogWriter {
         return corrosion.query(ownMachineQuery()).stream()
                 .map(row -> MachineRowState.of(
                         Long.compare(row.getLong("started_at"), started),
-                        host.get().equals(row.getString("host"))))
+                        host.get().equals(row.getString("host"))
+                                && JSON.writeToString(addresses.get()).equals(row.getString("addresses"))
+                                && clusterAddress(corrosion.status()).equals(row.getString("cluster_address"))))
                 .findFirst()
                 .orElse(MachineRowState.OUTDATED);
     }
 
     /** State of this node's row in the table {@code machines}. */
     enum MachineRowState {
-        /** Missing, written by an earlier run, or with another host. */
+        /** Missing, written by an earlier run, or with other addresses. */
         OUTDATED,
         /** Written by the current run. */
         CURRENT,
@@ -286,26 +222,46 @@ final class CatalogWriter {
     }
 
     /**
-     * Emits on subscription, and whenever the rows or the address of this node change. With an agent, emits after each new
-     * connection and periodically: the agent may have many clients, so that each of them cannot follow all rows.
+     * Emits on subscription, and whenever the rows of this application or the addresses of its node or machine change. With an
+     * agent, also after each new connection, and periodically for changes made just before the agent began to report them.
      */
     Flux<?> changes() {
+        Flux<?> interfaces = Flux.interval(ADDRESS_CHECK_INTERVAL, Schedulers.boundedElastic())
+                .map(tick -> HostAddresses.machineAddresses())
+                .distinctUntilChanged();
         if (client != null) {
-            return Flux.merge(client.connections(), Flux.interval(CLIENT_CHECK_INTERVAL));
+            // The agent may have many clients: they share one query, instead of one for the rows of each.
+            return Flux.merge(
+                    client.updates("services").filter(this::concernsOwnRow),
+                    client.connections().switchMap(agent -> nodeAddresses(agent.toString())),
+                    interfaces,
+                    Flux.interval(CLIENT_CHECK_INTERVAL));
         }
-        String nodeId = nodeId();
         return Flux.merge(
                 corrosion.live(ownInstancesQuery()),
                 corrosion.live(ownMachineQuery()),
-                corrosion.live(Statement.of("SELECT host, port FROM corrosion_members WHERE id = ?", nodeId)));
+                nodeAddresses(nodeId()),
+                interfaces);
+    }
+
+    private boolean concernsOwnRow(TableUpdate update) {
+        return update.key().isEmpty()
+                || rows.values().stream().anyMatch(row -> row.keys()
+                        .contains(String.valueOf(update.key().get(0))));
+    }
+
+    private Flux<List<Row>> nodeAddresses(String nodeId) {
+        return corrosion.live(Statement.of("SELECT host, port FROM corrosion_members WHERE id = ?", nodeId));
     }
 
     private Statement ownInstancesQuery() {
-        return Statement.of("SELECT instance_id, node_started, host FROM services WHERE node_id = ?", nodeId());
+        return Statement.of("SELECT * FROM services WHERE node_id = ?", nodeId());
     }
 
     private Statement ownMachineQuery() {
-        return Statement.of("SELECT node_id, started_at, host FROM machines WHERE node_id = ?", nodeId());
+        return Statement.of(
+                "SELECT node_id, started_at, host, addresses, cluster_address FROM machines WHERE node_id = ?",
+                nodeId());
     }
 
     private Statement upsertMachine(NodeStatus node) {
@@ -314,7 +270,7 @@ final class CatalogWriter {
                 nodeId(),
                 node.name(),
                 host.get(),
-                JSON.writeToString(machine.addresses()),
+                JSON.writeToString(addresses.get()),
                 clusterAddress(node),
                 machine.region(),
                 machine.zone(),

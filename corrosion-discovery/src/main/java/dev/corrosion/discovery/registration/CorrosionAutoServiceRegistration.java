@@ -1,5 +1,7 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.ServiceStatus;
 import dev.corrosion.discovery.registration.CatalogWriter.DeregistrationResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
@@ -81,7 +84,8 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
         this.management = management;
         this.callbacks = callbacks;
         this.rules = rules;
-        this.health = health == null ? null : health.monitor(report -> registry.health(registration, report));
+        this.health =
+                health == null ? null : health.monitor(report -> registry.health(registration, published(report)));
     }
 
     /** Follows the readiness of this application, ignoring events of child contexts. */
@@ -93,6 +97,8 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
         }
         if (event.getState() instanceof ReadinessState state) {
             readiness(state);
+        } else if (health != null && event.getState() instanceof LivenessState state) {
+            health.liveness(state == LivenessState.CORRECT);
         } else if (health != null) {
             health.requestCheck();
         }
@@ -210,7 +216,14 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
             return HealthReport.UP;
         }
         health.start();
-        return health.check();
+        return published(health.check());
+    }
+
+    /** Marks the failure of an indicator, which all instances may share, so that the instance remains a last resort. */
+    private static HealthReport published(HealthReport report) {
+        return report.status() == ServiceStatus.DOWN && !report.equals(HealthMonitor.NOT_LIVE)
+                ? new HealthReport(ServiceStatus.DOWN, CatalogTables.UNHEALTHY + report.detail())
+                : report;
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +27,8 @@ import reactor.core.publisher.Flux;
  * {@link ServiceRegistry} that writes to the replicated table {@code services}. All operations are local writes,
  * durable when they return; they block while SQLite writes, but do not wait for other nodes.
  *
- * <p>Registrations last until they are deregistered or the registry is closed. If another node deletes a row, because
- * this node was absent for long, the row is written again. With an agent, they also end with the connection to it, and are
+ * <p>Registrations last until they are deregistered or the registry is closed. If anyone else deletes or changes a row,
+ * it is written again at once. With an agent, they also end with the connection to it, and are
  * written again after a new one.
  */
 public final class CorrosionServiceRegistry implements ServiceRegistry<CorrosionRegistration> {
@@ -41,9 +42,6 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
             new HealthReport(ServiceStatus.DOWN, "stopped or not ready for traffic");
 
     private final CatalogWriter writer;
-
-    /** Does not wait for an agent, since it may be stopped at the same time as this application. */
-    private final CatalogWriter remover;
 
     private final String nodeShortId;
     private final CurrentHost host;
@@ -60,19 +58,21 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     /** IDs of instances that were deregistered while no agent answered. */
     private final Set<String> removedLater = new HashSet<>();
 
-    /** Host with which the rows were last written. */
-    private String writtenHost;
-
     private @Nullable Disposable restorer;
 
     /** Creates the registry and deletes the rows of an earlier run of this node. */
     public CorrosionServiceRegistry(Corrosion corrosion, Machine machine) {
-        this.host = new CurrentHost(corrosion, machine.host());
-        this.writtenHost = host.get();
+        this(corrosion, machine, CurrentHost.followingNode(corrosion, machine.host()));
+    }
+
+    /**
+     * Creates a registry whose instances follow the address of the machine.
+     *
+     * @param hostSearch finds the host again whenever it may have changed; throws {@link IllegalArgumentException} if there is none
+     */
+    public CorrosionServiceRegistry(Corrosion corrosion, Machine machine, Supplier<String> hostSearch) {
+        this.host = new CurrentHost(machine.host(), hostSearch);
         this.writer = new CatalogWriter(corrosion, machine, host, Clock.systemUTC());
-        this.remover = corrosion instanceof CorrosionClient client
-                ? new CatalogWriter(client.withoutWaiting(), machine, host, Clock.systemUTC())
-                : writer;
         this.nodeShortId = corrosion instanceof CorrosionClient client
                 ? new ActorId(client.id()).shortId()
                 : corrosion.actorId().shortId();
@@ -87,8 +87,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
 
     /**
      * Registers an instance with its initial status, or updates its row if it is registered already.
-     *
-     * @throws IllegalStateException if a present node has registered an instance with the same ID
+     * Instances of other processes that have the same ID stay registered.
      */
     @Override
     public void register(@Nullable CorrosionRegistration registration) {
@@ -142,7 +141,10 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         }
         try {
             DeregistrationResult result =
-                    keepRows ? remover.deactivate(ids, RETIRED, timeout) : remover.remove(ids, timeout);
+                    keepRows ? writer.deactivate(ids, RETIRED, timeout) : writer.remove(ids, timeout);
+            if (!keepRows) {
+                release(ids);
+            }
             log.info("Deregistered {}", ids);
             return result;
         } catch (RuntimeException e) {
@@ -153,6 +155,10 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
             restoreEntries(removed);
             throw e;
         }
+    }
+
+    private synchronized void release(List<String> ids) {
+        ids.stream().filter(id -> !registered.containsKey(id)).forEach(writer::release);
     }
 
     private synchronized void removeLater(List<String> ids) {
@@ -279,7 +285,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     private void write(String id, Entry entry) {
         HealthReport effectiveReport = effectiveReport(entry.registration(), entry.health());
         if (!effectiveReport.equals(entry.written())) {
-            writer.updateStatus(id, effectiveReport);
+            writer.put(entry.registration(), effectiveReport);
             registered.put(id, new Entry(entry.registration(), entry.health(), effectiveReport));
             log.info("Status of {} changed to {} {}", id, effectiveReport.status(), effectiveReport.detail());
         }
@@ -316,27 +322,22 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     }
 
     /**
-     * Writes the rows of registered instances that are missing or have an outdated host. Other nodes delete the rows of
+     * Writes the rows of registered instances that are missing or different. Other nodes delete the rows of
      * a node that was absent for long; this restores them when a partition ends. Rows of an earlier run of the node
      * count as missing, so that manual registrations survive a restart of the context. Does nothing if a later run of
      * this node exists, whose rows take precedence.
      */
     synchronized void restoreRows() {
+        if (!writer.isConnected()) {
+            return; // called again after the next connection
+        }
         if (!removedLater.isEmpty()) {
             writer.remove(List.copyOf(removedLater), Duration.ZERO);
+            release(List.copyOf(removedLater));
             removedLater.clear();
         }
         long started = writer.nodeStarted();
-        Map<String, String> present = writer.registeredHosts(registered.keySet(), started);
-        String hostNow = host.get();
-        boolean hostChanged = !hostNow.equals(writtenHost);
-        Map<String, Entry> missing = new LinkedHashMap<>(registered);
-        missing.entrySet().removeIf(entry -> {
-            String row = present.get(entry.getKey());
-            return row != null
-                    && (!hostChanged
-                            || entry.getValue().registration().address().equals(row));
-        });
+        host.refresh();
         CatalogWriter.MachineRowState machineRow = writer.machineRowState(started);
         if (machineRow == CatalogWriter.MachineRowState.NEWER) {
             log.debug("Not restoring rows: another process with the identity of this node was started later");
@@ -345,16 +346,13 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         if (machineRow == CatalogWriter.MachineRowState.OUTDATED) {
             writer.deleteOutdatedRows();
         }
-        missing.forEach((id, entry) -> {
-            log.info(
-                    "Registering {} again: its row {}",
-                    id,
-                    present.containsKey(id)
-                            ? "has another host than " + entry.registration().address()
-                            : "was deleted or is from an earlier run of this node");
-            writer.put(entry.registration(), entry.written());
+        registered.replaceAll((id, entry) -> {
+            HealthReport report = effectiveReport(entry.registration(), entry.health());
+            if (writer.put(entry.registration(), report)) {
+                log.info("Registered {} again: its row was missing or outdated", entry.registration());
+            }
+            return new Entry(entry.registration(), entry.health(), report);
         });
-        writtenHost = hostNow;
     }
 
     /** Emits whenever {@link #restoreRows} may have rows to write. */

@@ -1,7 +1,6 @@
 package dev.corrosion.discovery.registration;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.CorrosionException;
 import dev.corrosion.client.CorrosionClient;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -9,42 +8,56 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Current host of this machine. If it was the address of the node when the application started, it follows changes of
- * that address: the machine may get another one, or may have had none at the start.
- */
+/** Current host of this machine, which may get another address, or may have had none at the start. */
 final class CurrentHost implements Supplier<String> {
 
     private static final Logger log = LoggerFactory.getLogger(CurrentHost.class);
 
-    private final Corrosion corrosion;
-    private final boolean followsNode;
-    private volatile String lastHost;
+    private final Supplier<String> search;
+    private volatile String host;
+    private boolean failing;
 
-    /** @param initialHost host determined when the application started */
-    CurrentHost(Corrosion corrosion, String initialHost) {
-        this.corrosion = corrosion;
-        this.lastHost = initialHost;
+    CurrentHost(String initialHost, Supplier<String> search) {
+        this.host = initialHost;
+        this.search = search;
+    }
+
+    /** Returns a search that follows the address of the application's own node, if that is the given host. */
+    static Supplier<String> followingNode(Corrosion corrosion, String host) {
         // An agent may run on another machine, or be replaced by one that does.
-        this.followsNode = !(corrosion instanceof CorrosionClient) && initialHost.equals(nodeHost());
+        return !(corrosion instanceof CorrosionClient) && host.equals(nodeHost(corrosion))
+                ? () -> nodeHost(corrosion)
+                : () -> host;
     }
 
     @Override
     public String get() {
-        if (followsNode) {
-            lastHost = nodeHost();
-        }
-        return lastHost;
+        return host;
     }
 
-    private String nodeHost() {
+    /** Searches the host again. Keeps the last one while the machine has no suitable address. */
+    synchronized void refresh() {
         try {
-            InetSocketAddress node = corrosion.status().address();
-            InetAddress address = node.getAddress();
-            return address == null ? node.getHostString() : HostAddresses.toText(address);
-        } catch (CorrosionException e) {
-            log.debug("Using the last known host, since the node is stopped", e);
-            return lastHost;
+            String found = search.get();
+            if (!found.equals(host)) {
+                log.info("The host of this application has changed from {} to {}", host, found);
+            }
+            host = found;
+            failing = false;
+        } catch (IllegalArgumentException e) {
+            if (!failing) {
+                log.warn(
+                        "This application stays registered at {}, where callers may not reach it: {}",
+                        host,
+                        e.getMessage());
+            }
+            failing = true;
         }
+    }
+
+    private static String nodeHost(Corrosion corrosion) {
+        InetSocketAddress node = corrosion.status().address();
+        InetAddress address = node.getAddress();
+        return address == null ? node.getHostString() : HostAddresses.toText(address);
     }
 }

@@ -31,6 +31,12 @@ final class HealthMonitor {
      */
     private static final int THREADS = 4;
 
+    /** Report while the liveness of the application is broken. */
+    static final HealthReport NOT_LIVE = new HealthReport(ServiceStatus.DOWN, "livenessState DOWN");
+
+    /** A timeout is noticed at most this late. */
+    private static final Duration TIMEOUT_PRECISION = Duration.ofMillis(500);
+
     private static final Logger log = LoggerFactory.getLogger(HealthMonitor.class);
 
     private final ApplicationHealth health;
@@ -38,6 +44,7 @@ final class HealthMonitor {
     private final Duration timeout;
     private final Consumer<HealthReport> listener;
     private @Nullable Session session;
+    private volatile boolean live = true;
 
     /**
      * Creates a monitor; {@link #start} starts it.
@@ -68,6 +75,16 @@ final class HealthMonitor {
         }
     }
 
+    /** Sets the liveness of the application. Its loss is reported without waiting for a check, which may hang. */
+    void liveness(boolean correct) {
+        live = correct;
+        Session session = current();
+        if (session != null && !correct) {
+            session.execute(session::reportOverdue);
+        }
+        requestCheck();
+    }
+
     /** Requests a check as soon as possible. */
     void requestCheck() {
         Session session = current();
@@ -83,7 +100,8 @@ final class HealthMonitor {
     /** Runs a check and returns its result, or DOWN if it exceeds the timeout. */
     HealthReport check() {
         Session session = current();
-        return session == null ? HealthReport.UP : session.checkAndWait();
+        HealthReport result = session == null ? HealthReport.UP : session.checkAndWait();
+        return live ? result : NOT_LIVE;
     }
 
     private final class Session {
@@ -105,22 +123,32 @@ final class HealthMonitor {
         private final Object checkLock = new Object();
         private final Object reportLock = new Object();
         private boolean listenerFailing;
+        private HealthReport reported = HealthReport.UP;
+
+        /** Result of the last check that returned one. */
+        private volatile HealthReport lastResult = HealthReport.UP;
+
         private volatile boolean ended;
 
         @SuppressWarnings("FutureReturnValueIgnored") // neither task throws
         Session() {
             long delay = interval.toNanos();
             threads.scheduleWithFixedDelay(this::runCheck, delay, delay, TimeUnit.NANOSECONDS);
-            threads.scheduleWithFixedDelay(this::checkTimeout, delay, delay, TimeUnit.NANOSECONDS);
+            long precision = Math.min(delay, TIMEOUT_PRECISION.toNanos());
+            threads.scheduleWithFixedDelay(this::reportOverdue, precision, precision, TimeUnit.NANOSECONDS);
         }
 
         private void scheduleCheck() {
             if (checkQueued.compareAndSet(false, true)) {
-                try {
-                    threads.execute(this::runCheck);
-                } catch (RejectedExecutionException e) {
-                    log.trace("Health check not scheduled: already stopped", e);
-                }
+                execute(this::runCheck);
+            }
+        }
+
+        private void execute(Runnable task) {
+            try {
+                threads.execute(task);
+            } catch (RejectedExecutionException e) {
+                log.trace("Health check not scheduled: already stopped", e);
             }
         }
 
@@ -152,32 +180,54 @@ final class HealthMonitor {
 
         private HealthReport callHealthCheck() {
             try {
-                return health.check();
+                lastResult = health.check();
+                return lastResult;
             } catch (RuntimeException | Error e) { // a failed check must not cancel the periodic task
                 log.debug("Health check failed with an exception; reporting DOWN", e);
-                return new HealthReport(
-                        ServiceStatus.DOWN,
-                        "health check failed: " + e.getClass().getSimpleName());
+                return withoutResult("health check failed: " + e.getClass().getSimpleName());
             }
         }
 
-        private void checkTimeout() {
+        private void reportOverdue() {
             synchronized (reportLock) {
                 long started = checkStarted.get();
                 if (started != 0 && System.nanoTime() - started >= timeout.toNanos()) {
                     notifyListener(timedOut());
+                } else if (!live || listenerFailing) {
+                    notifyListener(reported);
                 }
             }
         }
 
         private HealthReport timedOut() {
-            return new HealthReport(ServiceStatus.DOWN, "health check timed out after " + timeout.toMillis() + " ms");
+            return withoutResult("health check timed out after " + timeout.toMillis() + " ms");
         }
 
-        private void notifyListener(HealthReport report) {
+        /** An instance that has taken itself out stays out until a check says otherwise. */
+        private HealthReport withoutResult(String reason) {
+            HealthReport last = lastResult;
+            if (last.status() != ServiceStatus.UP && last.status() != ServiceStatus.DOWN) {
+                return last;
+            }
+            String indicator = health.waitingFor();
+            return new HealthReport(ServiceStatus.DOWN, indicator.isEmpty() ? reason : reason + " in " + indicator);
+        }
+
+        private void notifyListener(HealthReport result) {
             if (ended) {
                 return;
             }
+            HealthReport report = live ? result : NOT_LIVE;
+            if (report.status() == ServiceStatus.DOWN && !report.equals(reported)) {
+                log.warn(
+                        "This application is DOWN: {}. {}",
+                        report.detail(),
+                        report.equals(NOT_LIVE)
+                                ? "It is not called"
+                                : "It is called only while its service has no healthy instance. To ignore an indicator,"
+                                        + " set corrosion.discovery.health.group to a group without it");
+            }
+            reported = report;
             try {
                 listener.accept(report);
                 if (listenerFailing) {
@@ -186,7 +236,7 @@ final class HealthMonitor {
                 listenerFailing = false;
             } catch (RuntimeException e) {
                 if (!listenerFailing) {
-                    log.warn("Failed to write the status of this instance; retrying after each health check", e);
+                    log.warn("Failed to write the status of this instance; retrying in the background", e);
                 }
                 listenerFailing = true;
             }

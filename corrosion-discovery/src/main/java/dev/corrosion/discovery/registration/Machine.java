@@ -23,10 +23,13 @@ public record Machine(
 
     /** Creates an instance with the current addresses of this machine. */
     public static Machine here(String host, String region, String zone, String version, Map<String, String> metadata) {
-        List<String> addresses = HostAddresses.machineAddresses().stream()
+        return new Machine(host, currentAddresses(), region, zone, version, metadata);
+    }
+
+    static List<String> currentAddresses() {
+        return HostAddresses.machineAddresses().stream()
                 .filter(address -> !address.isLoopbackAddress())
                 .map(HostAddresses::toText)
                 .toList();
-        return new Machine(host, addresses, region, zone, version, metadata);
     }
 }

@@ -59,7 +59,7 @@ public final class RegistrationBuilder {
         return this;
     }
 
-    /** Sets the ID of the instance, which must be unique in the cluster. */
+    /** Sets the ID of the instance, which must be unique in this application. */
     public RegistrationBuilder instanceId(String id) {
         this.instanceId = requireText("instance ID", id);
         return this;

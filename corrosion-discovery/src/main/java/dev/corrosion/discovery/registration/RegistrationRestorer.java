@@ -7,11 +7,11 @@ import reactor.core.Disposable;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
-/** Watches the rows of this node, and lets the registry restore them after other nodes deleted them. */
+/** Watches the rows of this node, and lets the registry restore them after others deleted or changed them. */
 final class RegistrationRestorer {
 
-    private static final Duration MIN_RETRY_DELAY = Duration.ofSeconds(1);
-    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(30);
+    private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(100);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(2);
 
     private static final Logger log = LoggerFactory.getLogger(RegistrationRestorer.class);
 
@@ -20,6 +20,7 @@ final class RegistrationRestorer {
     /** Starts watching; dispose of the result to stop. */
     static Disposable start(CorrosionServiceRegistry registry) {
         return registry.rowChanges()
+                .onBackpressureLatest()
                 .publishOn(Schedulers.boundedElastic(), 1)
                 .doOnNext(rows -> registry.restoreRows())
                 .retryWhen(Retry.backoff(Long.MAX_VALUE, MIN_RETRY_DELAY)

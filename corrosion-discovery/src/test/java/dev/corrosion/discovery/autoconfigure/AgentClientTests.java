@@ -55,11 +55,16 @@ class AgentClientTests {
     }
 
     private ConfigurableApplicationContext agent(int port) {
+        return agent(port, "127.0.0.1");
+    }
+
+    private ConfigurableApplicationContext agent(int port, String host) {
         return run(
                 WebApplicationType.NONE,
                 "spring.application.name=agent",
                 "corrosion.discovery.register=false",
                 "corrosion.http.port=" + port,
+                "corrosion.cluster.host=" + host,
                 "corrosion.node.data-directory=" + directory);
     }
 
@@ -129,6 +134,27 @@ class AgentClientTests {
 
         await().untilAsserted(() ->
                 assertThat(discovery(second).getInstances("orders")).isEmpty());
+    }
+
+    @Test
+    void followsAddressOfItsHostWithItsManagementServer() {
+        ConfigurableApplicationContext first = agent(0, "127.0.0.2");
+        int port = port(first);
+        run(
+                WebApplicationType.SERVLET,
+                "spring.application.name=orders",
+                "management.server.port=0",
+                "corrosion.discovery.preferred-networks=127.0.0.0/8",
+                "corrosion.agent=http://127.0.0.1:" + port);
+
+        first.close();
+        Corrosion moved = agent(port, "127.0.0.3").getBean(Corrosion.class);
+
+        Statement hosts = Statement.of("SELECT host FROM service_instances WHERE standing = 'UP'");
+        await().until(() -> moved.query(hosts).size() == 2);
+        await().untilAsserted(() -> assertThat(moved.query(hosts))
+                .extracting(row -> row.getString("host"))
+                .containsOnly("127.0.0.3"));
     }
 
     @Test

@@ -169,7 +169,7 @@ class DiscoveryAutoConfigurationTests {
 
             registry.register(Registrations.registration(otherNode, "payments", 1));
             await().untilAsserted(() -> assertThat(recorder.changes).hasSize(1));
-            cluster.write(Statement.of("UPDATE services SET registered_at = 7"));
+            cluster.write(Statement.of("UPDATE services SET updated_at = 7"));
             registry.register(Registrations.registration(otherNode, "payments", 2));
 
             await().untilAsserted(() -> assertThat(recorder.changes).hasSize(2));

@@ -129,14 +129,15 @@ class RegistrationAutoConfigurationTests {
 
     @Test
     void statusFollowsHealthUnlessOverridden() {
-        ConfigurableApplicationContext context = applications.run(WebApplicationType.SERVLET, UnstableHealth.class);
+        ConfigurableApplicationContext context = applications.run(
+                WebApplicationType.SERVLET, UnstableHealth.class, "corrosion.discovery.health.interval=50ms");
         UnstableHealthIndicator indicator = context.getBean(UnstableHealthIndicator.class);
         ServiceRegistryEndpoint endpoint = context.getBean(ServiceRegistryEndpoint.class);
         assertThat(applications.services("status")).containsExactly("UP");
 
         indicator.health = Health.down().withDetail("password", "123").build();
         await().untilAsserted(() -> assertThat(applications.services("status || ' ' || status_detail"))
-                .containsExactly("DOWN unstable DOWN"));
+                .containsExactly("DOWN unhealthy: unstable DOWN"));
         indicator.health = Health.unknown().build();
         await().untilAsserted(() -> assertThat(applications.services("status")).containsExactly("UP"));
 
@@ -155,7 +156,8 @@ class RegistrationAutoConfigurationTests {
     @Test
     void registersUnhealthyApplicationAsDown() {
         applications.run(WebApplicationType.NONE, AlwaysDown.class);
-        assertThat(applications.services("status || ' ' || status_detail")).containsExactly("DOWN broken DOWN");
+        assertThat(applications.services("status || ' ' || status_detail"))
+                .containsExactly("DOWN unhealthy: broken DOWN");
     }
 
     @Test

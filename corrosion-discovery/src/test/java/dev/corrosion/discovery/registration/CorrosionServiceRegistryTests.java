@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.Member;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.FakeCluster;
@@ -149,19 +148,17 @@ class CorrosionServiceRegistryTests extends ServiceRegistryContract<CorrosionReg
     @Test
     void doesNotWriteUnchangedRows() {
         registry.register(registration("orders", 1));
-        String first = queryText("SELECT updated_at || ' ' || registered_at FROM services");
+        String first = queryText("SELECT updated_at FROM services");
         String machine = queryText("SELECT updated_at FROM machines");
         cluster.write(
-                Statement.of("UPDATE services SET updated_at = 5, registered_at = 6"),
-                Statement.of("UPDATE machines SET updated_at = 7"));
+                Statement.of("UPDATE services SET updated_at = 5"), Statement.of("UPDATE machines SET updated_at = 7"));
 
         registry.register(registration("orders", 1));
         registry.health(registration("orders", 1), HealthReport.UP);
 
         assertThat(first).isNotNull();
         assertThat(machine).isNotNull();
-        assertThat(queryText("SELECT updated_at || ' ' || registered_at FROM services"))
-                .isEqualTo("5 6");
+        assertThat(queryText("SELECT updated_at FROM services")).isEqualTo("5");
         assertThat(queryText("SELECT updated_at FROM machines")).isEqualTo("7");
     }
 
@@ -286,6 +283,19 @@ class CorrosionServiceRegistryTests extends ServiceRegistryContract<CorrosionReg
     }
 
     @Test
+    void restoresEditedRowAndLeavesNoneBehind() {
+        for (String edit : List.of("registered_at = 7", "port = 9", "node_id = 'x'", "status = 'DOWN'")) {
+            registry.register(registration("orders", 1));
+            cluster.write(Statement.of("UPDATE services SET " + edit));
+            registry.restoreRows();
+            assertThat(selectablePorts("orders")).as(edit).containsExactly(1);
+
+            registry.deregister(registration("orders", 1));
+            assertThat(status()).as(edit).isNull();
+        }
+    }
+
+    @Test
     void keepsRowAsDownIfConfigured() {
         CorrosionRegistration registration = registration("orders", 1);
         registry.register(registration);
@@ -295,7 +305,7 @@ class CorrosionServiceRegistryTests extends ServiceRegistryContract<CorrosionReg
     }
 
     @Test
-    void rejectsInstanceIdInUseByPresentNodeOnly() {
+    void sharesInstanceIdWithOtherNode() {
         Corrosion other = cluster.join(2, START);
         CorrosionServiceRegistry otherRegistry = Registrations.registry(other);
         otherRegistry.register(
@@ -303,14 +313,9 @@ class CorrosionServiceRegistryTests extends ServiceRegistryContract<CorrosionReg
         CorrosionRegistration same =
                 registry.registration("orders").instanceId("one").port(1).build();
 
-        assertThatThrownBy(() -> registry.register(same))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("corrosion.discovery.instance-id");
-        assertThat(selectablePorts("orders")).containsExactly(2);
-
-        cluster.state(other, Member.State.DOWN);
         registry.register(same);
-        assertThat(selectablePorts("orders")).containsExactly(1);
+        assertThat(selectablePorts("orders")).containsExactly(1, 2);
+
         otherRegistry.deregister(
                 otherRegistry.registration("orders").instanceId("one").port(2).build());
         assertThat(selectablePorts("orders")).containsExactly(1);

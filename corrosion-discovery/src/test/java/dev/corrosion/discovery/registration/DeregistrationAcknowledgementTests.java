@@ -54,8 +54,20 @@ class DeregistrationAcknowledgementTests {
     }
 
     private DeregistrationResult remove() {
-        return new CatalogWriter(corrosion, Registrations.machine(), () -> "127.0.0.1", Clock.systemUTC())
-                .remove(List.of("a", "b"), DELAY);
+        when(status.actorId()).thenReturn(ID);
+        when(status.startedAt()).thenReturn(Instant.EPOCH);
+        when(corrosion.write(any(Statement[].class))).thenReturn(new WriteResult(ID, 1, List.of(1L)));
+        CatalogWriter writer =
+                new CatalogWriter(corrosion, Registrations.machine(), () -> "127.0.0.1", Clock.systemUTC());
+        List<String> ids = List.of("a", "b");
+        for (String id : ids) {
+            writer.put(
+                    CorrosionRegistration.builder("orders", "n", "127.0.0.1")
+                            .instanceId(id)
+                            .build(),
+                    HealthReport.UP);
+        }
+        return writer.remove(ids, DELAY);
     }
 
     private void mockAcknowledgement(boolean sufficient) {

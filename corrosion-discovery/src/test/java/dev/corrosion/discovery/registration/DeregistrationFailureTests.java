@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.mockito.ArgumentMatchers;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.support.GenericApplicationContext;
@@ -61,8 +62,9 @@ class DeregistrationFailureTests {
         registry.close();
 
         verify(corrosion, times(3))
-                .write(Statement.of(
-                        "DELETE FROM services WHERE instance_id = ? AND node_id = ?", "orders:node:80", ID.toString()));
+                .write(ArgumentMatchers.<Statement>argThat(
+                        statement -> statement.sql().startsWith("DELETE FROM services")
+                                && statement.parameters().contains("orders:node:80")));
     }
 
     private void publishReadiness(CorrosionAutoServiceRegistration registration, ReadinessState state) {
