@@ -43,6 +43,7 @@ public final class ClientSession {
     private final Output output;
     private final Map<Long, SessionStream> streams = new ConcurrentHashMap<>();
     private final Map<String, List<Statement>> onDisconnect = new LinkedHashMap<>();
+    private final SessionStalls stalls = new SessionStalls();
     private @Nullable UUID client;
 
     ClientSession(ClientSessions sessions, Caller caller, Output output) {
@@ -58,6 +59,7 @@ public final class ClientSession {
      * @throws IllegalArgumentException if it is invalid
      */
     public void receive(byte[] line) {
+        stalls.heard();
         ClientMessage message = SessionCodec.decode(line);
         if (message instanceof ClientMessage.Hello hello) {
             if (client != null) {
@@ -160,6 +162,8 @@ public final class ClientSession {
         UUID known = client;
         if (known != null && sessions.end(known, this) && !stopping && !onDisconnect.isEmpty()) {
             sessions.executeLeft(
+                    known,
+                    stalls.ended(),
                     onDisconnect.values().stream().flatMap(List::stream).toArray(Statement[]::new));
         }
     }

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /** Sessions of all clients for which this node is the agent. */
@@ -28,6 +29,7 @@ final class ClientSessions implements AutoCloseable {
     private final Workers workers = new Workers(MAX_WAITING / 2);
     private final SessionOperations operations;
     private final Map<UUID, ClientSession> sessions = new ConcurrentHashMap<>();
+    private volatile boolean closed;
 
     ClientSessions(Corrosion corrosion, ReadAccess reading) {
         this.corrosion = corrosion;
@@ -63,15 +65,18 @@ final class ClientSessions implements AutoCloseable {
         return operations.execute(caller, operation);
     }
 
-    /** Executes what a client has left, and tries again if the database is busy. */
-    void executeLeft(Statement... statements) {
-        workers.call(() -> corrosion.write(statements))
-                .retryWhen(Retry.backoff(CLEANUP_ATTEMPTS, CLEANUP_DELAY))
+    /** Executes what a client has left unless it has returned by then, and tries again if the database is busy. */
+    void executeLeft(UUID client, Duration delay, Statement... statements) {
+        Mono<?> write = Mono.defer(() ->
+                        sessions.containsKey(client) ? Mono.empty() : workers.call(() -> corrosion.write(statements)))
+                .retryWhen(Retry.backoff(CLEANUP_ATTEMPTS, CLEANUP_DELAY));
+        (delay.isZero() ? write : Mono.delay(delay).filter(tick -> !closed).flatMap(tick -> write))
                 .subscribe(done -> {}, e -> log.warn("Failed to clean up after a client that is gone", e));
     }
 
     @Override
     public void close() {
+        closed = true;
         workers.close();
     }
 }

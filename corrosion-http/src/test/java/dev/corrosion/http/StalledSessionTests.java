@@ -1,0 +1,60 @@
+package dev.corrosion.http;
+
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.timeout;
+import static org.mockito.Mockito.verify;
+
+import dev.corrosion.Corrosion;
+import dev.corrosion.Statement;
+import dev.corrosion.client.protocol.ClientMessage;
+import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.client.protocol.SessionCodec;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import reactor.test.scheduler.VirtualTimeScheduler;
+
+class StalledSessionTests {
+
+    private static final long PATIENCE_MILLIS = 120_000;
+
+    private final Corrosion corrosion = mock();
+
+    @Test
+    void waitsForClientsThatMayHaveGivenUpOnThisAgent() {
+        try (ClientSessions sessions = new ClientSessions(corrosion, mock())) {
+            VirtualTimeScheduler time = VirtualTimeScheduler.getOrSet();
+            List<ClientSession> stalled = List.of(connect(sessions, 1), connect(sessions, 2));
+            time.advanceTimeBy(Duration.ofSeconds(16));
+            for (ClientSession session : stalled) {
+                session.receive(SessionCodec.encode(new ClientMessage.Ping()));
+                session.closed(false);
+            }
+            connect(sessions, 1);
+
+            connect(sessions, 3).closed(false);
+            verify(corrosion, timeout(PATIENCE_MILLIS)).write(left(3));
+            verify(corrosion, never()).write(left(2));
+
+            time.advanceTimeBy(Duration.ofSeconds(10));
+            verify(corrosion, timeout(PATIENCE_MILLIS)).write(left(2));
+            verify(corrosion, never()).write(left(1));
+        } finally {
+            VirtualTimeScheduler.reset();
+        }
+    }
+
+    private static ClientSession connect(ClientSessions sessions, int client) {
+        ClientSession session = sessions.open(Caller.TRUSTED, mock());
+        session.receive(SessionCodec.encode(new ClientMessage.Hello(new UUID(0, client), "orders")));
+        session.receive(SessionCodec.encode(
+                new ClientMessage.Call(1, 0, new Operation.OnDisconnect("row", List.of(left(client))))));
+        return session;
+    }
+
+    private static Statement left(int client) {
+        return Statement.of("DELETE FROM services WHERE port = " + client);
+    }
+}
