@@ -80,7 +80,8 @@ final class RestoreCommand implements Callable<Integer> {
             Path database = DatabaseRestore.restore(backup, Objects.requireNonNull(what.directory));
             output.err()
                     .println("Restored to " + database
-                            + ". Start this node first, then the others with empty data directories");
+                            + ". Start this node first, then the others with empty data directories."
+                            + " Instances that were registered through Consul's API must be registered again");
             return AgentCommand.SUCCESS;
         }
         try (CorrosionClient client = agent.connect()) {
