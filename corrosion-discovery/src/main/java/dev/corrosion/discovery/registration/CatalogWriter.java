@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -103,10 +104,17 @@ final class CatalogWriter {
     /**
      * Inserts or updates the row of an instance. Reads the node's start time each time, since a restarted context uses
      * the node's next run.
-     *
-     * @return whether the row was missing or different
      */
-    boolean put(CorrosionRegistration registration, HealthReport report) {
+    void put(CorrosionRegistration registration, HealthReport report) {
+        put(registration, report, () -> true);
+    }
+
+    /** Like {@link #put}, unless a later run of this node has deleted the row. Returns whether it has written. */
+    boolean restore(CorrosionRegistration registration, HealthReport report, long started) {
+        return put(registration, report, () -> machineRowState(started) != MachineRowState.NEWER);
+    }
+
+    private boolean put(CorrosionRegistration registration, HealthReport report, BooleanSupplier permitted) {
         NodeStatus node = corrosion.status();
         Map<String, Object> columns = new LinkedHashMap<>();
         columns.put("namespace", registration.getNamespace());
@@ -129,7 +137,7 @@ final class CatalogWriter {
 
         long now = clock.millis();
         return rows.computeIfAbsent(registration.getInstanceId(), id -> new OwnedRow(corrosion, id, now))
-                .write(columns, now);
+                .write(columns, now, permitted);
     }
 
     /**

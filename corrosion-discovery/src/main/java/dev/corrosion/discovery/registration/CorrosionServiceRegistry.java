@@ -348,7 +348,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         }
         registered.replaceAll((id, entry) -> {
             HealthReport report = effectiveReport(entry.registration(), entry.health());
-            if (writer.put(entry.registration(), report)) {
+            if (writer.restore(entry.registration(), report, started)) {
                 log.info("Registered {} again: its row was missing or outdated", entry.registration());
             }
             return new Entry(entry.registration(), entry.health(), report);

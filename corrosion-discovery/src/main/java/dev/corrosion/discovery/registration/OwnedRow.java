@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +56,12 @@ final class OwnedRow {
         this.key = InstanceKey.instanceId(instanceId).equals(instanceId) ? instanceId : InstanceKey.unique(instanceId);
     }
 
-    /** Makes the table have exactly one row of this instance, with these columns. Returns whether it had to write. */
-    boolean write(Map<String, Object> columns, long now) {
+    /**
+     * Makes the table have exactly one row of this instance, with these columns. Returns whether it has written.
+     *
+     * @param permitted asked after a difference was found, so that it sees the transaction that caused it
+     */
+    boolean write(Map<String, Object> columns, long now, BooleanSupplier permitted) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             Map<String, Row> rows = read();
             if (mustMove(rows, columns)) {
@@ -66,6 +71,9 @@ final class OwnedRow {
             List<String> obsolete =
                     formerKeys.stream().filter(rows::containsKey).toList();
             if (row != null && obsolete.isEmpty() && matches(row, columns, columns.keySet().stream())) {
+                return false;
+            }
+            if (!permitted.getAsBoolean()) {
                 return false;
             }
             if (corrosion instanceof CorrosionClient client) {
