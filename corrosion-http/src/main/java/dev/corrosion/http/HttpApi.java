@@ -58,6 +58,11 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
     private final Updates updates;
     private final ClientSessions sessions;
 
+    /** Extensions, such as discovery, have permits and threads that SQL requests cannot use up. */
+    private final Gate extensionRequests;
+
+    private final Workers extensionWorkers;
+
     /** Creates the API without extensions. */
     public HttpApi(Corrosion corrosion, HttpApiOptions options) {
         this(corrosion, options, List.of());
@@ -81,6 +86,8 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
         authenticator = new Authorization(options.tokens());
         workers = new Workers(limits.requests());
         requests = new Gate(limits.requests(), "max concurrency limit reached");
+        extensionWorkers = new Workers(limits.requests());
+        extensionRequests = new Gate(limits.requests(), "max concurrency limit reached");
         Gate expensive = new Gate(MAX_SLOW, "max concurrency limit reached");
         Gate streams = new Gate(limits.streams(), "limit of " + limits.streams() + " open streams reached");
         DataSource database = corrosion.dataSource(DataSourceOptions.defaults().withWaitTimeout(WAIT_FOR_READER));
@@ -201,9 +208,9 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
 
     /** Releases the permit before the response, which may have to wait for a long time. */
     private Mono<ApiResponse> extended(ApiExtension extension, ApiRequest request, Caller caller) {
-        Gate.Place permit = requests.enter();
+        Gate.Place permit = extensionRequests.enter();
         return request.body(limits.bodyBytes())
-                .flatMap(body -> workers.call(() -> extension.answerLater(new ApiExtension.Call(
+                .flatMap(body -> extensionWorkers.call(() -> extension.answerLater(new ApiExtension.Call(
                         request.method(), request.path(), request.query(), request.parameters(), body, caller))))
                 .doFinally(signal -> permit.close())
                 .flatMap(answer -> answer)
@@ -237,5 +244,6 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
     public void close() {
         sessions.close();
         workers.close();
+        extensionWorkers.close();
     }
 }

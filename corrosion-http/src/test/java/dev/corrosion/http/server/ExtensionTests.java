@@ -78,6 +78,38 @@ class ExtensionTests {
         }
     }
 
+    @Test
+    void isServedWhileTransactionsTakeAllPermitsAndThreads(@TempDir Path directory) throws Exception {
+        int permits = 20;
+        HttpApiLimits limits = new HttpApiLimits(10_000, 5, permits, 1, 1000, Duration.ofSeconds(2));
+        try (TestServer node = TestServer.start(directory);
+                HttpApi api =
+                        new HttpApi(node.corrosion, new HttpApiOptions(List.of(), true, limits), List.of(extension));
+                HttpServer server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
+                var holder = node.corrosion.dataSource().getConnection();
+                var statement = holder.createStatement()) {
+            String write = "DELETE FROM " + node.corrosion.status().tables().get(0);
+            holder.setAutoCommit(false);
+            statement.executeUpdate(write);
+            HttpRequest transaction = HttpRequest.newBuilder(
+                            request(server, "").uri().resolve("/v1/transactions"))
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .header("content-type", "application/json")
+                    .POST(HttpRequest.BodyPublishers.ofString("[\"" + write + "\"]"))
+                    .build();
+            List<CompletableFuture<HttpResponse<String>>> writes = new ArrayList<>();
+            for (int i = 0; i <= permits; i++) {
+                writes.add(client.sendAsync(transaction, BodyHandlers.ofString()));
+            }
+            await().until(() -> writes.stream()
+                    .anyMatch(answer -> answer.isDone() && answer.join().statusCode() == 503));
+            assertThat(client.send(request(server, "tags?tag=a"), BodyHandlers.ofString())
+                            .body())
+                    .isEqualTo("[a]");
+            holder.commit(); // fails if the answer had to wait until the writer was taken from it
+        }
+    }
+
     private static HttpRequest request(HttpServer server, String path) {
         return HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + server.address().getPort() + "/v1/other/" + path))
