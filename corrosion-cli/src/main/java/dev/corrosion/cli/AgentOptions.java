@@ -31,11 +31,19 @@ final class AgentOptions {
             description = "Access token. Environment variable: CORROSION_AGENT_TOKEN")
     private @Nullable String token;
 
+    private boolean diagnostics;
+
+    /** Accepts agents that lack the data of their cluster. */
+    void forDiagnostics() {
+        diagnostics = true;
+    }
+
     List<String> agents() {
         return agents;
     }
 
-    @Nullable String token() {
+    @Nullable
+    String token() {
         return token == null || token.isEmpty() ? null : token;
     }
 
@@ -45,10 +53,11 @@ final class AgentOptions {
     }
 
     CorrosionClient connect(List<String> others, Duration timeout) {
-        return CorrosionClient.connect(ClientOptions.of(others)
+        ClientOptions options = ClientOptions.of(others)
                 .withName("command line")
                 .withToken(token())
-                .withTimeouts(timeout, REQUEST));
+                .withTimeouts(timeout, REQUEST);
+        return diagnostics ? CorrosionClient.connectForDiagnostics(options) : CorrosionClient.connect(options);
     }
 
     /** Connects for a command that runs for long: it waits for the agent, and continues when the agent is back. */

@@ -21,6 +21,10 @@ final class MembersCommand extends ListCommand {
     private static final List<String> COLUMNS =
             List.of("name", "state", "address", "region", "software", "running", "round_trip", "id");
 
+    MembersCommand() {
+        agent.forDiagnostics();
+    }
+
     @Override
     List<String> columns() {
         return COLUMNS;

@@ -31,6 +31,10 @@ final class StatusCommand extends AgentCommand {
                     "Ask the agents of all members, at their address and the port of this agent, with the same token.")
     private boolean all;
 
+    StatusCommand() {
+        agent.forDiagnostics();
+    }
+
     @Override
     int run(CorrosionClient client) {
         NodeStatus status = client.status();

@@ -86,14 +86,14 @@ final class AgentConnection implements AutoCloseable {
      * @throws Handshake.RefusedException if trying again is pointless
      * @throws IOException if the agent cannot be reached or is not ready
      */
-    static AgentConnection open(URI agent, ClientOptions options, UUID client) throws IOException {
+    static AgentConnection open(URI agent, ClientOptions options, UUID client, boolean diagnostics) throws IOException {
         Socket socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(CONNECT_MILLIS);
             socket.connect(new InetSocketAddress(host(agent), agent.getPort()), CONNECT_MILLIS);
             Socket used = agent.getScheme().equals("https") ? secure(socket, agent, options) : socket;
-            Handshake.perform(agent, options.token(), used.getInputStream(), used.getOutputStream());
+            Handshake.perform(agent, options.token(), diagnostics, used.getInputStream(), used.getOutputStream());
             return new AgentConnection(agent, used, client, options.name());
         } catch (IOException | RuntimeException e) {
             socket.close();
@@ -185,7 +185,8 @@ final class AgentConnection implements AutoCloseable {
         lastSentNanos = System.nanoTime();
     }
 
-    @Nullable RunningCall finish(long id) {
+    @Nullable
+    RunningCall finish(long id) {
         return calls.remove(id);
     }
 

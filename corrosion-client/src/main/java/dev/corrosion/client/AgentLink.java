@@ -36,6 +36,7 @@ final class AgentLink implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AgentLink.class);
 
     private final ClientOptions options;
+    private final boolean diagnostics;
     private final UUID client = UUID.randomUUID();
     private final Sinks.Many<AgentConnection> connections =
             Sinks.many().replay().latest();
@@ -49,12 +50,14 @@ final class AgentLink implements AutoCloseable {
     /** This and the following fields are guarded by this object's monitor. */
     private final Map<String, List<Statement>> onDisconnect = new LinkedHashMap<>();
 
+    private final Map<URI, String> reasons = new LinkedHashMap<>();
     private @Nullable AgentConnection current;
     private @Nullable Exception failure;
     private long lostNanos = System.nanoTime();
     private boolean closed;
 
-    AgentLink(ClientOptions options) {
+    AgentLink(ClientOptions options, boolean diagnostics) {
+        this.diagnostics = diagnostics;
         this.options = options;
         thread.setDaemon(true);
     }
@@ -88,7 +91,7 @@ final class AgentLink implements AutoCloseable {
     }
 
     private String reason() {
-        return failure == null ? "no answer" : String.valueOf(failure.getMessage());
+        return failure == null ? "no answer" : String.join("; ", reasons.values());
     }
 
     private void run() {
@@ -98,7 +101,7 @@ final class AgentLink implements AutoCloseable {
         while (!isClosed()) {
             URI agent = options.agents().get(next);
             next = (next + 1) % options.agents().size();
-            try (AgentConnection connection = AgentConnection.open(agent, options, client)) {
+            try (AgentConnection connection = AgentConnection.open(agent, options, client, diagnostics)) {
                 failures = 0;
                 delay = MIN_DELAY_MILLIS;
                 if (connected(connection)) {
@@ -130,6 +133,7 @@ final class AgentLink implements AutoCloseable {
             onDisconnect.forEach((key, statements) -> send(connection, key, statements));
             current = connection;
             failure = null;
+            reasons.clear();
         }
         first.complete(null);
         log.info(
@@ -155,6 +159,7 @@ final class AgentLink implements AutoCloseable {
     private synchronized void failed(URI agent, Exception e) {
         boolean isFirst = failure == null;
         failure = e;
+        reasons.put(agent, String.valueOf(e.getMessage()));
         if (e instanceof Handshake.RefusedException) {
             first.completeExceptionally(e);
         }

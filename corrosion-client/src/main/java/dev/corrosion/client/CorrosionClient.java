@@ -82,7 +82,15 @@ public final class CorrosionClient implements Corrosion {
      * @throws CorrosionException if no agent answers in time, or one refuses this client
      */
     public static CorrosionClient connect(ClientOptions options) {
-        AgentLink link = new AgentLink(options);
+        return start(new AgentLink(options, false));
+    }
+
+    /** Like {@link #connect}, but also to an agent that lacks the data of its cluster. For its status and members: queries may miss rows. */
+    public static CorrosionClient connectForDiagnostics(ClientOptions options) {
+        return start(new AgentLink(options, true));
+    }
+
+    private static CorrosionClient start(AgentLink link) {
         link.start();
         return new CorrosionClient(link, true);
     }

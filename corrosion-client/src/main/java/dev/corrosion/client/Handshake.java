@@ -38,9 +38,11 @@ final class Handshake {
      * @throws RefusedException if trying again is pointless
      * @throws IOException if the connection fails or the agent is not ready
      */
-    static void perform(URI agent, @Nullable String token, InputStream in, OutputStream out) throws IOException {
+    static void perform(URI agent, @Nullable String token, boolean diagnostics, InputStream in, OutputStream out)
+            throws IOException {
         String request = "GET " + SessionCodec.PATH + " HTTP/1.1\r\nHost: " + agent.getAuthority()
                 + "\r\nConnection: Upgrade\r\nUpgrade: " + SessionCodec.PROTOCOL + "\r\n"
+                + (diagnostics ? "Corrosion-Diagnostics: true\r\n" : "")
                 + (token == null ? "" : "Authorization: Bearer " + token + "\r\n") + "\r\n";
         out.write(request.getBytes(StandardCharsets.ISO_8859_1));
         out.flush();
