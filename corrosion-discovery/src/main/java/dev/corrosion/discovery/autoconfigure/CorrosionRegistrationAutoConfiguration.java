@@ -81,8 +81,9 @@ public final class CorrosionRegistrationAutoConfiguration {
         List<Network> networks = PreferredNetworks.of(properties, environment).values().stream()
                 .map(Network::parse)
                 .toList();
+        Corrosion impatient = corrosion instanceof CorrosionClient client ? client.withoutWaiting() : corrosion;
         Function<List<Network>, String> search =
-                hostSearch(corrosion, properties, environment, web.getIfAvailable(), network);
+                hostSearch(impatient, properties, environment, web.getIfAvailable(), network);
         return new CorrosionServiceRegistry(corrosion, machine, () -> search.apply(networks));
     }
 

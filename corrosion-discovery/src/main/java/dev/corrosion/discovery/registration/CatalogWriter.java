@@ -65,7 +65,7 @@ final class CatalogWriter {
     private final Map<String, OwnedRow> rows = new ConcurrentHashMap<>();
 
     /** Does not wait for an agent, since it may be stopped at the same time as this application. */
-    private final Corrosion remover;
+    private final Corrosion impatient;
 
     /** Client of the agent; null if this application has its own node. */
     private final @Nullable CorrosionClient client;
@@ -77,7 +77,7 @@ final class CatalogWriter {
         this.host = host;
         this.clock = clock;
         this.client = corrosion instanceof CorrosionClient agent ? agent : null;
-        this.remover = client == null ? corrosion : client.withoutWaiting();
+        this.impatient = client == null ? corrosion : client.withoutWaiting();
         this.addresses =
                 machine.addresses().equals(Machine.currentAddresses()) ? Machine::currentAddresses : machine::addresses;
     }
@@ -106,16 +106,17 @@ final class CatalogWriter {
      * the node's next run.
      */
     void put(CorrosionRegistration registration, HealthReport report) {
-        put(registration, report, () -> true);
+        put(corrosion, registration, report, () -> true);
     }
 
     /** Like {@link #put}, unless a later run of this node has deleted the row. Returns whether it has written. */
     boolean restore(CorrosionRegistration registration, HealthReport report, long started) {
-        return put(registration, report, () -> machineRowState(started) != MachineRowState.NEWER);
+        return put(impatient, registration, report, () -> machineRowState(started) != MachineRowState.NEWER);
     }
 
-    private boolean put(CorrosionRegistration registration, HealthReport report, BooleanSupplier permitted) {
-        NodeStatus node = corrosion.status();
+    private boolean put(
+            Corrosion target, CorrosionRegistration registration, HealthReport report, BooleanSupplier permitted) {
+        NodeStatus node = target.status();
         Map<String, Object> columns = new LinkedHashMap<>();
         columns.put("namespace", registration.getNamespace());
         columns.put("service", registration.getServiceId());
@@ -136,8 +137,8 @@ final class CatalogWriter {
         columns.put("status_detail", report.detail());
 
         long now = clock.millis();
-        return rows.computeIfAbsent(registration.getInstanceId(), id -> new OwnedRow(corrosion, id, now))
-                .write(columns, now, permitted);
+        return rows.computeIfAbsent(registration.getInstanceId(), id -> new OwnedRow(id, now))
+                .write(target, columns, now, permitted);
     }
 
     /**
@@ -168,12 +169,14 @@ final class CatalogWriter {
     private DeregistrationResult writeAndAwaitAcknowledgement(Stream<Statement> statements, Duration timeout) {
         Statement[] all = statements.toArray(Statement[]::new);
         int otherMembers = (int)
-                remover.status().members().stream().filter(Member::isPresent).count();
+                impatient.status().members().stream().filter(Member::isPresent).count();
         if (otherMembers == 0 || otherMembers > MAX_ACKNOWLEDGEMENTS || timeout.toMillis() < 1) {
-            remover.write(all);
+            impatient.write(all);
             return otherMembers == 0 ? DeregistrationResult.NO_MEMBERS : DeregistrationResult.NOT_REQUESTED;
         }
-        return remover.write(new Acknowledgement(otherMembers, 1, timeout), all).sufficient()
+        return impatient
+                        .write(new Acknowledgement(otherMembers, 1, timeout), all)
+                        .sufficient()
                 ? DeregistrationResult.ACKNOWLEDGED
                 : DeregistrationResult.NOT_ACKNOWLEDGED;
     }
@@ -197,7 +200,7 @@ final class CatalogWriter {
 
     /** Returns when the current run of this node started, in milliseconds since the epoch. */
     long nodeStarted() {
-        return startedMillis(corrosion.status());
+        return startedMillis(impatient.status());
     }
 
     /** Compares the row of the machine with the given run of this node. A row with other addresses is outdated. */

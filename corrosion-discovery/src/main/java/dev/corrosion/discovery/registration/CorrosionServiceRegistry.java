@@ -278,7 +278,9 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         if (entry != null) {
             Entry now = new Entry(entry.registration(), health, entry.written());
             registered.put(id, now);
-            write(id, now);
+            if (writer.isConnected()) { // else it is written after the next connection
+                write(id, now);
+            }
         }
     }
 
@@ -328,9 +330,20 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
      * this node exists, whose rows take precedence.
      */
     synchronized void restoreRows() {
-        if (!writer.isConnected()) {
-            return; // called again after the next connection
+        try {
+            if (writer.isConnected()) {
+                writeDifferences();
+            }
+        } catch (RuntimeException e) {
+            if (writer.isConnected()) {
+                throw e;
+            }
+            log.debug("The registrations are checked after the next connection to an agent", e);
         }
+    }
+
+    /** Must not wait for an agent, since the shutdown needs the lock. */
+    private void writeDifferences() {
         if (!removedLater.isEmpty()) {
             writer.remove(List.copyOf(removedLater), Duration.ZERO);
             release(List.copyOf(removedLater));

@@ -37,7 +37,6 @@ final class OwnedRow {
     /** Each further attempt needs another process that has written the row within the one before. */
     private static final int ATTEMPTS = 3;
 
-    private final Corrosion corrosion;
     private final String instanceId;
     private volatile long registeredAt;
 
@@ -49,8 +48,7 @@ final class OwnedRow {
     /** Columns that were last sent for the key; empty if there are none. */
     private Map<String, Object> sent = Map.of();
 
-    OwnedRow(Corrosion corrosion, String instanceId, long registeredAt) {
-        this.corrosion = corrosion;
+    OwnedRow(String instanceId, long registeredAt) {
         this.instanceId = instanceId;
         this.registeredAt = registeredAt;
         this.key = InstanceKey.instanceId(instanceId).equals(instanceId) ? instanceId : InstanceKey.unique(instanceId);
@@ -61,9 +59,9 @@ final class OwnedRow {
      *
      * @param permitted asked after a difference was found, so that it sees the transaction that caused it
      */
-    boolean write(Map<String, Object> columns, long now, BooleanSupplier permitted) {
+    boolean write(Corrosion corrosion, Map<String, Object> columns, long now, BooleanSupplier permitted) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            Map<String, Row> rows = read();
+            Map<String, Row> rows = read(corrosion);
             if (mustMove(rows, columns)) {
                 move(rows.get(key));
             }
@@ -133,7 +131,7 @@ final class OwnedRow {
         return Stream.concat(Stream.of(key), formerKeys.stream()).toList();
     }
 
-    private Map<String, Row> read() {
+    private Map<String, Row> read(Corrosion corrosion) {
         List<String> keys = keys();
         Map<String, Row> rows = new HashMap<>();
         corrosion

@@ -72,6 +72,7 @@ class AgentClientTests {
         return run(
                 WebApplicationType.SERVLET,
                 "spring.application.name=orders",
+                "corrosion.agent-timeout=1h", // no stop may wait for it
                 "corrosion.agent=http://127.0.0.1:" + agent);
     }
 
