@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -18,7 +19,8 @@ import picocli.CommandLine.Parameters;
 final class BackupCommand extends AgentCommand {
 
     private static final long MEGABYTE = 1_000_000;
-    private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("'corrosion-'uuuu-MM-dd'T'HH-mm-ss'Z.db'")
+    private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
+                    "'corrosion-'uuuu-MM-dd'T'HH-mm-ss'Z.db'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
     @Parameters(

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -78,7 +79,7 @@ final class StatusCommand extends AgentCommand {
     }
 
     private void print(String what, String text) {
-        output.out().println(String.format("%-9s", what) + Terminal.printable(text));
+        output.out().println(String.format(Locale.ROOT, "%-9s", what) + Terminal.printable(text));
     }
 
     private int runAll(CorrosionClient client, NodeStatus status) {

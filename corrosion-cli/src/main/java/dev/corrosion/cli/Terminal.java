@@ -1,6 +1,7 @@
 package dev.corrosion.cli;
 
 import java.io.Console;
+import java.util.Locale;
 
 /** Text for terminals. */
 final class Terminal {
@@ -51,7 +52,7 @@ final class Terminal {
             case '\n' -> "\\n";
             case '\r' -> "\\r";
             case '\t' -> "\\t";
-            default -> String.format("\\u%04x", (int) character);
+            default -> String.format(Locale.ROOT, "\\u%04x", (int) character);
         };
     }
 

@@ -1,5 +1,6 @@
 package dev.corrosion.console;
 
+import java.util.Locale;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.http.ApiExtension.Call;
 import java.sql.ResultSet;
@@ -15,18 +16,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfigList {
 
-    private static final String QUERY = """
+    private static final String QUERY = String.format(Locale.ROOT, """
             SELECT namespace, application, profile, key, value, format FROM config
             WHERE (namespace, application, profile, key) > (?1, ?2, ?3, ?4)
                 AND instr(lower(concat_ws(' ', namespace, application, profile, key)), lower(?5)) > 0
-            ORDER BY namespace, application, profile, key LIMIT %d""".formatted(Page.SIZE + 1);
+            ORDER BY namespace, application, profile, key LIMIT %d""", Page.SIZE + 1);
 
     /** A row that exists has an odd causal length. Timestamps are milliseconds in text form. */
-    private static final String HISTORY = """
+    private static final String HISTORY = String.format(Locale.ROOT, """
             SELECT c.pk, max(CAST(c.ts AS INTEGER)) AS at, c.cl %% 2 = 0 AS deleted, max(c.col_version) AS writes,
                 coalesce((SELECT name FROM corrosion_members m WHERE replace(m.id, '-', '') = c.site_id), c.site_id) AS node
             FROM corrosion_changes c WHERE c."table" = 'config'
-            GROUP BY c.pk ORDER BY at DESC LIMIT %d""".formatted(Page.SIZE);
+            GROUP BY c.pk ORDER BY at DESC LIMIT %d""", Page.SIZE);
 
     private final Database database;
     private final Supplier<NodeStatus> status;

@@ -1,5 +1,6 @@
 package dev.corrosion.console;
 
+import java.util.Locale;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.http.ApiExtension.Call;
 import java.sql.ResultSet;
@@ -13,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 final class FailureList {
 
     /** Every text is less than the blob that stands for the position before the first row. */
-    private static final String QUERY = """
+    private static final String QUERY = String.format(Locale.ROOT, """
             SELECT row_key, change, content, error, attempts, coalesce(failed_at, '') AS at, retry
             FROM corrosion_failed_deliveries
             WHERE listener = ?1 AND (coalesce(failed_at, ''), row_key) < (coalesce(?2, x''), coalesce(?3, x''))
                 AND instr(lower(concat_ws(' ', row_key, error, content)), lower(?4)) > 0
-            ORDER BY at DESC, row_key DESC LIMIT %d""".formatted(Page.SIZE + 1);
+            ORDER BY at DESC, row_key DESC LIMIT %d""", Page.SIZE + 1);
 
     private final Database database;
     private final Supplier<NodeStatus> status;

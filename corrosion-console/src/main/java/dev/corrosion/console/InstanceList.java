@@ -1,5 +1,6 @@
 package dev.corrosion.console;
 
+import java.util.Locale;
 import dev.corrosion.http.ApiExtension.Call;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** {@code instances}: instances in the order of their IDs, each with the reason why it is not called. */
 final class InstanceList {
 
-    private static final String QUERY = """
+    private static final String QUERY = String.format(Locale.ROOT, """
             SELECT s.instance_id, s.namespace, s.service, s.host, s.port, s.zone, s.version, s.status, s.status_detail,
                 s.callable, s.standing, s.node_started < n.started_at AS outdated, n.state,
                 coalesce(n.name, s.node_id) AS node, s.updated_at,
@@ -21,7 +22,7 @@ final class InstanceList {
                 AND (?3 = '' OR (NOT s.callable OR s.standing = 'OUT'))
                 AND instr(lower(concat_ws(' ', s.instance_id, s.service, s.host || ':' || s.port, s.zone, s.version, n.name)),
                     lower(?4)) > 0
-            ORDER BY s.instance_id LIMIT %d""".formatted(Page.SIZE + 1);
+            ORDER BY s.instance_id LIMIT %d""", Page.SIZE + 1);
 
     private final Database database;
 

@@ -3,6 +3,7 @@ package dev.corrosion.jdbc;
 import java.sql.DatabaseMetaData;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,16 +23,16 @@ record MetadataQuery(String sql, List<@Nullable String> parameters) {
               AND name NOT IN ('corrosion_changes', 'corrosion_members')
             UNION ALL SELECT 'sqlite_schema', 'SYSTEM TABLE'""";
 
-    private static final String GET_TABLES = """
+    private static final String GET_TABLES = String.format(Locale.ROOT, """
             SELECT NULL AS TABLE_CAT, NULL AS TABLE_SCHEM, name AS TABLE_NAME, type AS TABLE_TYPE, NULL AS REMARKS,
               NULL AS TYPE_CAT, NULL AS TYPE_SCHEM, NULL AS TYPE_NAME, NULL AS SELF_REFERENCING_COL_NAME, NULL AS REF_GENERATION
             FROM (%s) WHERE name LIKE ?1 ESCAPE '\\' AND (?2 IS NULL OR type IN (SELECT value FROM json_each(?2)))
-            ORDER BY TABLE_TYPE, TABLE_NAME""".formatted(TABLES);
+            ORDER BY TABLE_TYPE, TABLE_NAME""", TABLES);
 
     /**
      * Types as named by the driver. A column without a type is reported as ANY, since some tools reject an empty name.
      */
-    private static final String GET_COLUMNS = """
+    private static final String GET_COLUMNS = String.format(Locale.ROOT, """
             WITH columns AS MATERIALIZED (
               SELECT t.name AS tab, c.*, upper(trim(c.type)) AS declared, instr(c.type || '(', '(') AS open
               FROM (%s) t JOIN pragma_table_xinfo(t.name) c
@@ -53,20 +54,21 @@ record MetadataQuery(String sql, List<@Nullable String> parameters) {
               0 AS SQL_DATA_TYPE, 0 AS SQL_DATETIME_SUB, 2000000000 AS CHAR_OCTET_LENGTH, cid + 1 AS ORDINAL_POSITION,
               iif("notnull", 'NO', 'YES') AS IS_NULLABLE, NULL AS SCOPE_CATALOG, NULL AS SCOPE_SCHEMA, NULL AS SCOPE_TABLE,
               NULL AS SOURCE_DATA_TYPE, 'NO' AS IS_AUTOINCREMENT, iif(hidden, 'YES', 'NO') AS IS_GENERATEDCOLUMN
-            FROM typed ORDER BY TABLE_NAME, ORDINAL_POSITION""".formatted(TABLES);
+            FROM typed ORDER BY TABLE_NAME, ORDINAL_POSITION""", TABLES);
 
     /**
      * Rules and deferrability as numbered by JDBC: 0 cascade, 1 restrict, 2 set null, 3 no action, 4 set default; 5
      * deferred.
      */
-    private static final String GET_REFERENCES = """
+    private static final String GET_REFERENCES =
+            String.format(Locale.ROOT, """
             SELECT NULL AS PKTABLE_CAT, NULL AS PKTABLE_SCHEM, p.name AS PKTABLE_NAME,
               coalesce(f."to", (SELECT k.name FROM pragma_table_info(p.name) k WHERE k.pk = f.seq + 1)) AS PKCOLUMN_NAME,
               NULL AS FKTABLE_CAT, NULL AS FKTABLE_SCHEM, t.name AS FKTABLE_NAME, f."from" AS FKCOLUMN_NAME,
               f.seq + 1 AS KEY_SEQ, %s AS UPDATE_RULE, %s AS DELETE_RULE, '' AS FK_NAME, '' AS PK_NAME, 5 AS DEFERRABILITY
             FROM (%s) t JOIN pragma_foreign_key_list(t.name) f JOIN (%3$s) p ON p.name = f."table" COLLATE NOCASE
             WHERE p.name = ?1 COLLATE NOCASE AND (?2 IS NULL OR t.name = ?2 COLLATE NOCASE)
-            ORDER BY FKTABLE_NAME, f.id, KEY_SEQ""".formatted(rule("on_update"), rule("on_delete"), TABLES);
+            ORDER BY FKTABLE_NAME, f.id, KEY_SEQ""", rule("on_update"), rule("on_delete"), TABLES);
 
     private static String rule(String column) {
         return "CASE f." + column + " WHEN 'CASCADE' THEN 0 WHEN 'RESTRICT' THEN 1 WHEN 'SET NULL' THEN 2"

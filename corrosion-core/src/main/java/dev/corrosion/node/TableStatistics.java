@@ -19,6 +19,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
@@ -141,7 +142,7 @@ final class TableStatistics {
             sum = sum.plus(page.sum());
             rest = new KeyRange(page.read(), KeyRange.ALL.upTo());
         } while (!page.whole());
-        return String.format("%016x%016x", sum.high(), sum.low());
+        return String.format(Locale.ROOT, "%016x%016x", sum.high(), sum.low());
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.spring.CorrosionSchema;
+import java.util.Locale;
 
 /**
  * Schema of the replicated tables of discovery, and of the views that combine them with membership.
@@ -91,7 +92,7 @@ public final class CatalogTables {
      * window function partitioned by service with BINARY collation: only then does SQLite push a condition on the
      * service down, instead of reading all services.
      */
-    private static final String VIEWS = """
+    private static final String VIEWS = String.format(Locale.ROOT, """
             CREATE VIEW service_nodes AS
                 SELECT id AS node_id, started_at, state, CASE
                     WHEN state = 'ALIVE' THEN 0
@@ -132,7 +133,7 @@ public final class CatalogTables {
                 FROM (SELECT *, max(standing) FILTER (WHERE callable AND standing <> 'OUT')
                         OVER (PARTITION BY namespace, service COLLATE BINARY) AS best FROM service_instances)
                 WHERE callable AND standing = best;
-            """.formatted(LOST_TOGETHER_MILLIS, SERVING);
+            """, LOST_TOGETHER_MILLIS, SERVING);
 
     /** Schema to contribute to the node. All NOT NULL columns have a default, as replicated tables require. */
     public static final CorrosionSchema SCHEMA = new CorrosionSchema("corrosion-discovery", TABLES + VIEWS);

@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.cost;
 
+import java.util.Locale;
 import dev.corrosion.benchmarks.support.NodeProcess;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
@@ -50,7 +51,7 @@ public final class CostBenchmark {
                     name,
                     "%.2f%s",
                     median,
-                    baseline.isEmpty() ? "" : String.format(" (baseline %.2f)", Report.median(baseline)));
+                    baseline.isEmpty() ? "" : String.format(Locale.ROOT, " (baseline %.2f)", Report.median(baseline)));
             report.result(name, median);
         });
         report.targets(TARGETS);

@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.store;
 
+import java.util.Locale;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,7 +31,7 @@ final class Rows {
         List<Row> rows = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             rows.add(new Row(
-                    String.format("service-%08d", i),
+                    String.format(Locale.ROOT, "service-%08d", i),
                     "web-" + i % 100,
                     "10." + (i >> 16) + "." + (i >> 8 & 0xff) + "." + (i & 0xff),
                     8000 + i % 1000,

@@ -22,6 +22,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -249,7 +250,7 @@ public final class TombstoneCollector {
         if (mine != null) {
             return Optional.of(mine);
         }
-        return lacks.parted().map(peer -> String.format(PARTED, peer));
+        return lacks.parted().map(peer -> String.format(Locale.ROOT, PARTED, peer));
     }
 
     private MemberPresence members() {
@@ -265,7 +266,7 @@ public final class TombstoneCollector {
         boolean lasts = lacks.note(peer, loop.now(), parted);
         if (parted) {
             if (lasts) {
-                partings.error("{}", String.format(PARTED, peer));
+                partings.error("{}", String.format(Locale.ROOT, PARTED, peer));
             }
         } else if ((lasts || mayCopyEarly()) && behind == null && catchingUp.compareAndSet(false, true)) {
             earlyCopies.incrementAndGet();

@@ -31,8 +31,8 @@ public final class CatalogReader implements CatalogSource {
             ORDER BY node_name, node_id""";
 
     private static final String INSTANCES = """
-            SELECT *, instance_id IN (SELECT instance_id FROM healthy_instances WHERE namespace = :namespace %1$s) AS chosen
-            FROM service_instances WHERE namespace = :namespace %1$s ORDER BY instance_id""";
+            SELECT *, instance_id IN (SELECT instance_id FROM healthy_instances WHERE namespace = :namespace %s) AS chosen
+            FROM service_instances WHERE namespace = :namespace %s ORDER BY instance_id""";
 
     private static final String CHECKS = """
             SELECT c.instance_id, c.check_id, c.kind, c.status, c.output, c.definition
@@ -68,16 +68,17 @@ public final class CatalogReader implements CatalogSource {
     }
 
     private List<Instance> read(String condition, Map<String, String> parameters) {
-        List<Row> rows = corrosion.query(Statement.of(INSTANCES.formatted(condition), parameters));
+        List<Row> rows = corrosion.query(Statement.of(INSTANCES.replace("%s", condition), parameters));
         if (rows.isEmpty()) {
             return List.of();
         }
         Map<String, Node> nodes = new HashMap<>();
         nodes().forEach(node -> nodes.put(node.id(), node));
         Map<String, List<Check>> checks = new HashMap<>();
-        corrosion.query(Statement.of(CHECKS.formatted(condition), parameters)).forEach(row -> checks.computeIfAbsent(
-                        text(row, "instance_id"), id -> new ArrayList<>())
-                .add(check(row)));
+        corrosion
+                .query(Statement.of(CHECKS.replace("%s", condition), parameters))
+                .forEach(row -> checks.computeIfAbsent(text(row, "instance_id"), id -> new ArrayList<>())
+                        .add(check(row)));
         return rows.stream()
                 .map(row -> {
                     String id = text(row, "node_id");

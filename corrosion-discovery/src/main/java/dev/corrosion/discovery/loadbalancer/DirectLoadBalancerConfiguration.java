@@ -51,7 +51,7 @@ public class DirectLoadBalancerConfiguration {
     private static @Nullable UnaryOperator<ServiceInstanceListSupplierBuilder> configuration(Environment environment) {
         String client = String.valueOf(LoadBalancerClientFactory.getName(environment));
         return CONFIGURATIONS.get(environment.getProperty(
-                CLIENT_PROPERTY.formatted(client), environment.getProperty(DEFAULT_PROPERTY, "default")));
+                CLIENT_PROPERTY.replace("%s", client), environment.getProperty(DEFAULT_PROPERTY, "default")));
     }
 
     static final class OnSupportedConfiguration implements Condition {

@@ -2,6 +2,7 @@ package dev.corrosion.postgres.catalog;
 
 import static dev.corrosion.postgres.catalog.CatalogFunction.strict;
 
+import java.util.Locale;
 import dev.corrosion.postgres.catalog.CatalogFunction.Arguments;
 import dev.corrosion.postgres.catalog.CatalogObjects.Kind;
 import dev.corrosion.postgres.catalog.CatalogObjects.Named;
@@ -66,7 +67,7 @@ final class NameFunctions {
             }
             Integer oid = find(kind, arguments.text(0));
             if (oid == null) {
-                throw new PgException(sqlState, message.formatted(arguments.text(0)));
+                throw new PgException(sqlState, String.format(Locale.ROOT, message, arguments.text(0)));
             }
             return oid;
         }));

@@ -20,6 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +32,7 @@ final class BackupDirectory {
     private static final Logger log = LoggerFactory.getLogger(BackupDirectory.class);
 
     private static final DateTimeFormatter NAME =
-            DateTimeFormatter.ofPattern("'corrosion-'uuuu-MM-dd'T'HH-mm-ss'Z.db'");
+            DateTimeFormatter.ofPattern("'corrosion-'uuuu-MM-dd'T'HH-mm-ss'Z.db'", Locale.ROOT);
     private static final String LOCK = ".corrosion-backup.lock";
 
     /** Part of the name of an incomplete backup. */
