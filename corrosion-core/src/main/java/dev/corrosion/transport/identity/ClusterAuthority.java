@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterAuthority {
 
-    /** Start of the validity before the time of issue, to tolerate clock differences. */
-    static final Duration BACKDATED = Duration.ofDays(1);
+    /** Start of the validity. It is fixed, since the clock may be wrong when the node starts and be corrected later. */
+    private static final Instant VALID_FROM = Instant.EPOCH;
 
     /** Validity of a node's certificate. */
     static final Duration LEAF_VALIDITY = Duration.ofDays(3650);
@@ -119,7 +119,7 @@ public final class ClusterAuthority {
                     ActorUri.of(actorId),
                     pair.getPublic(),
                     new BigInteger(SERIAL_BITS, random).add(BigInteger.ONE),
-                    now.minus(BACKDATED),
+                    VALID_FROM,
                     now.plus(LEAF_VALIDITY));
             X509Certificate issued = Certificates.leaf(leaf, SUBJECT, key.getPrivate());
             return new NodeIdentity(

@@ -96,13 +96,20 @@ class ClusterAuthorityTest {
     }
 
     @Test
-    void toleratesClockDifferenceOfOneDay() {
-        X509Certificate[] chain = {AUTHORITY.issue(ACTOR, NOW).certificate()};
-        Instant behind = NOW.minus(Duration.ofHours(23));
-        assertThatCode(() -> trust(AUTHORITY, behind).checkClientTrusted(chain, "UNKNOWN"))
-                .doesNotThrowAnyException();
-        Instant farBehind = NOW.minus(Duration.ofDays(2));
-        assertThatThrownBy(() -> trust(AUTHORITY, farBehind).checkClientTrusted(chain, "UNKNOWN"))
+    void acceptsCertificateIssuedWithWrongClock() {
+        for (int days : new int[] {3, -3, 1000, -1000}) {
+            X509Certificate[] chain = {
+                AUTHORITY.issue(ACTOR, NOW.plus(Duration.ofDays(days))).certificate()
+            };
+            assertThatCode(() -> trust(AUTHORITY, NOW).checkClientTrusted(chain, "UNKNOWN"))
+                    .doesNotThrowAnyException();
+        }
+    }
+
+    @Test
+    void namesClocksIfCertificateIsNotValidYet() throws Exception {
+        X509Certificate[] chain = {leaf(ActorUri.of(ACTOR))};
+        assertThatThrownBy(() -> trust(AUTHORITY, NOW.minus(Duration.ofDays(2))).checkClientTrusted(chain, "UNKNOWN"))
                 .hasMessageContaining("check the clocks");
     }
 
