@@ -227,6 +227,6 @@ final class AddressCheck {
         return contact == Contact.SELF
                 ? told + ", which is also an address of this machine" + wanted
                 : told + ", and nothing answers this node there" + wanted
-                        + ", or allow UDP packets to this port in the firewalls";
+                        + ", or allow UDP packets to and from this port in the firewalls";
     }
 }

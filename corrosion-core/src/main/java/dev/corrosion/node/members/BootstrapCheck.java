@@ -101,7 +101,7 @@ final class BootstrapCheck {
                             + named.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
                             + (named.size() > MAX_NAMED ? " and " + (named.size() - MAX_NAMED) + " more" : "")
                             + ". It keeps trying. Check corrosion.cluster.bootstrap, whether nodes run there, and whether"
-                            + " the firewalls allow UDP packets to these ports");
+                            + " the firewalls allow UDP packets to and from these ports");
         }
     }
 }
