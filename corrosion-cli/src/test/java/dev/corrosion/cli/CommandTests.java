@@ -96,6 +96,22 @@ class CommandTests {
     }
 
     @Test
+    void statusWarnsOfServiceThatNobodyCanCall() {
+        agent.write(
+                "INSERT INTO services (instance_id, service, node_id, host, port, status)"
+                        + " VALUES ('orders-1', 'orders', ?, '127.0.0.1', 80, 'OUT_OF_SERVICE')",
+                agent.node.actorId());
+
+        Result result = agent.run("status");
+        assertThat(result.out()).contains("no healthy instance: default/orders").doesNotContain("All is well");
+        assertThat(result.status()).isZero();
+        assertThat(agent.run("status", "--csv").out()).contains(",warning,");
+
+        agent.write("UPDATE services SET status = 'UP', node_started = 9e15");
+        assertThat(agent.run("status").out()).contains("All is well");
+    }
+
+    @Test
     void listsServicesWithReason() {
         agent.write(
                 "INSERT INTO services (instance_id, service, node_id, host, port, status, status_detail, tags)"

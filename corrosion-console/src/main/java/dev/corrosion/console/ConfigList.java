@@ -1,11 +1,11 @@
 package dev.corrosion.console;
 
-import java.util.Locale;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.http.ApiExtension.Call;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

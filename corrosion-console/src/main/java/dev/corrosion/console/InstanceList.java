@@ -1,10 +1,10 @@
 package dev.corrosion.console;
 
-import java.util.Locale;
 import dev.corrosion.http.ApiExtension.Call;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,8 @@ final class InstanceList {
             SELECT s.instance_id, s.namespace, s.service, s.host, s.port, s.zone, s.version, s.status, s.status_detail,
                 s.callable, s.standing, s.node_started < n.started_at AS outdated, n.state,
                 coalesce(n.name, s.node_id) AS node, s.updated_at,
-                (SELECT group_concat(c.check_id || ': ' || substr(c.output, 1, 200), '; ') FROM checks c
+                (SELECT group_concat(c.check_id || ': ' || coalesce(nullif(substr(c.output, 1, 200), ''),
+                    'critical, without any output so far'), '; ') FROM checks c
                     WHERE c.instance_id = s.instance_id AND c.status = 'CRITICAL') AS critical
             FROM service_instances s LEFT JOIN corrosion_members n ON n.id = s.node_id
             WHERE s.instance_id > ?1 AND (?2 = '' OR s.service = ?2)

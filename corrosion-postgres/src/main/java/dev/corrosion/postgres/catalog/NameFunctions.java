@@ -2,13 +2,13 @@ package dev.corrosion.postgres.catalog;
 
 import static dev.corrosion.postgres.catalog.CatalogFunction.strict;
 
-import java.util.Locale;
 import dev.corrosion.postgres.catalog.CatalogFunction.Arguments;
 import dev.corrosion.postgres.catalog.CatalogObjects.Kind;
 import dev.corrosion.postgres.catalog.CatalogObjects.Named;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.corrosion.postgres.type;
 
-import java.util.Locale;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes arrays in JSON, the form in which SQLite has arrays. Elements that are arrays or objects stay JSON. */
