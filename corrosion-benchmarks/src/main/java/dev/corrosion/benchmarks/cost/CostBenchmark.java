@@ -1,6 +1,5 @@
 package dev.corrosion.benchmarks.cost;
 
-import java.util.Locale;
 import dev.corrosion.benchmarks.support.NodeProcess;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

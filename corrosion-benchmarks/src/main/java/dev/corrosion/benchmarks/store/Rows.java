@@ -1,9 +1,9 @@
 package dev.corrosion.benchmarks.store;
 
-import java.util.Locale;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 
 /** Rows to write, generated in advance and equal in every run. */
