@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.UUID;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import reactor.core.publisher.Flux;
 
@@ -110,6 +111,11 @@ public interface Corrosion extends AutoCloseable {
      *     {@link CorrosionOptions#queryTimeout}
      */
     List<Row> query(Statement statement);
+
+    /** Like {@link #query(Statement)}, but a node passes on each row without keeping it. The action must be quick: it holds a read connection. */
+    default void forEachRow(Statement statement, Consumer<Row> action) {
+        query(statement).forEach(action);
+    }
 
     /** Subscribes with {@link SubscriptionOptions#DEFAULT}. */
     default Flux<SubscriptionEvent> subscribe(Statement statement) {

@@ -26,8 +26,8 @@ final class ExportCommand extends AgentCommand {
                 .filter(TableShape.Column::isKey)
                 .map(column -> TableShape.quote(column.name()))
                 .collect(Collectors.joining(", "));
-        List<Row> rows = client.query(
-                Statement.of("SELECT * FROM " + TableShape.quote(table) + (key.isEmpty() ? "" : " ORDER BY " + key)));
+        Iterable<Row> rows = client.rows(
+                Statement.of("SELECT * FROM " + TableShape.quote(table) + (key.isEmpty() ? "" : " ORDER BY " + key))).toIterable();
         output.printData(shape.columns().stream().map(TableShape.Column::name).toList(), rows);
         return SUCCESS;
     }

@@ -64,16 +64,15 @@ final class Output {
     }
 
     /** Prints rows for programs: as CSV unless JSON is wanted. */
-    void printData(List<String> columns, List<Row> rows) {
+    void printData(List<String> columns, Iterable<Row> rows) {
         if (isJson()) {
-            print(columns, rows);
+rows.forEach(row -> out().println(JsonRows.object(row)));
         } else {
             csv(columns, rows);
-            out().flush();
-        }
+}out().flush();
     }
 
-    private void csv(List<String> columns, List<Row> rows) {
+    private void csv(List<String> columns, Iterable<Row> rows) {
         CsvWriter csv = CsvWriter.builder().bufferSize(0).build(out());
         csv.writeRecord(columns);
         rows.forEach(

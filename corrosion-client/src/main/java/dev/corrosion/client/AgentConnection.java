@@ -6,7 +6,6 @@ import dev.corrosion.client.protocol.ClientMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.protocol.SessionCodec;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -34,7 +33,7 @@ final class AgentConnection implements AutoCloseable {
     private final URI agent;
     private final Socket socket;
     private final LineReader in;
-    private final OutputStream out;
+    private final Outbox outbox = new Outbox();
     private final AgentMessage.Welcome welcome;
     private final AtomicLong lastId = new AtomicLong();
     private final Map<Long, RunningCall> calls = new ConcurrentHashMap<>();
@@ -44,12 +43,12 @@ final class AgentConnection implements AutoCloseable {
     /** Whether the agent has announced that it stops. */
     private volatile boolean stopping;
 
-    private AgentConnection(URI agent, Socket socket, UUID client, String name) throws IOException {
+    private AgentConnection(URI agent, Socket plain, Socket socket, UUID client, String name) throws IOException {
         this.agent = agent;
-        this.socket = socket;
+        this.socket = plain; // closing a TLS socket would wait for a blocked write
         this.in = new LineReader(socket.getInputStream());
-        this.out = socket.getOutputStream();
-        write(SessionCodec.encode(new ClientMessage.Hello(client, name)));
+        lastSentNanos = System.nanoTime();
+        socket.getOutputStream().write(SessionCodec.encode(new ClientMessage.Hello(client, name)));
         First first = new First();
         in.next((bytes, offset, length) -> SessionCodec.decode(bytes, offset, length, first));
         if (first.message instanceof AgentMessage.Welcome received) {
@@ -58,6 +57,7 @@ final class AgentConnection implements AutoCloseable {
             throw new IOException("agent " + agent + " did not begin the session");
         }
         socket.setSoTimeout(SILENCE_MILLIS);
+        outbox.start(socket.getOutputStream(), this::close);
     }
 
     /** Receives the first message. */
@@ -94,7 +94,7 @@ final class AgentConnection implements AutoCloseable {
             socket.connect(new InetSocketAddress(host(agent), agent.getPort()), CONNECT_MILLIS);
             Socket used = agent.getScheme().equals("https") ? secure(socket, agent, options) : socket;
             Handshake.perform(agent, options.token(), diagnostics, used.getInputStream(), used.getOutputStream());
-            return new AgentConnection(agent, used, client, options.name());
+            return new AgentConnection(agent, socket, used, client, options.name());
         } catch (IOException | RuntimeException e) {
             socket.close();
             throw e;
@@ -147,19 +147,19 @@ final class AgentConnection implements AutoCloseable {
     RunningCall call(Operation operation, long demand, RunningCall.Results results) {
         long id = lastId.incrementAndGet();
         byte[] message = SessionCodec.encode(new ClientMessage.Call(id, demand, operation));
-        RunningCall call = new RunningCall(this, id, operation, results);
-        calls.put(id, call);
-        if (closed) {
-            if (finish(id) != null) {
-                results.failed(disconnected(false));
-            }
-        } else if (message.length > SessionCodec.MAX_CLIENT_BYTES) {
-            finish(id);
+        RunningCall call = new RunningCall(this, id, operation, message, results);
+        if (message.length > SessionCodec.MAX_CLIENT_BYTES) {
             results.failed(new CorrosionException("the statements have " + (message.length >> 20)
                     + " MiB, more than the " + (SessionCodec.MAX_CLIENT_BYTES >> 20)
                     + " MiB that an agent accepts: split them"));
         } else {
-            send(message);
+            synchronized (outbox) { // a call that is known has its message in the outbox, or has been sent
+                calls.put(id, call);
+                send(message);
+            }
+            if (closed && finish(id) != null) {
+                results.failed(disconnected(!call.withdraw()));
+            }
         }
         return call;
     }
@@ -170,19 +170,12 @@ final class AgentConnection implements AutoCloseable {
     }
 
     private void send(byte[] message) {
-        try {
-            write(message);
-        } catch (IOException e) {
-            close();
-        }
+        outbox.add(message);
+        lastSentNanos = System.nanoTime();
     }
 
-    private void write(byte[] line) throws IOException {
-        synchronized (out) {
-            out.write(line);
-            out.flush();
-        }
-        lastSentNanos = System.nanoTime();
+    Outbox outbox() {
+        return outbox;
     }
 
     @Nullable
@@ -199,7 +192,7 @@ final class AgentConnection implements AutoCloseable {
                 in.next((bytes, offset, length) -> SessionCodec.decode(bytes, offset, length, dispatcher));
                 silent = false;
             } catch (SocketTimeoutException e) {
-                if (silent) {
+                if (!outbox.hasAdvanced() && silent) {
                     close();
                 }
                 silent = true;
@@ -220,7 +213,7 @@ final class AgentConnection implements AutoCloseable {
         for (Long id : calls.keySet()) {
             RunningCall call = finish(id);
             if (call != null) {
-                call.results().failed(disconnected(true));
+                call.results().failed(disconnected(!call.withdraw()));
             }
         }
     }
@@ -232,6 +225,7 @@ final class AgentConnection implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        outbox.close();
         try {
             socket.close();
         } catch (IOException e) {

@@ -37,6 +37,7 @@ final class AgentLink implements AutoCloseable {
 
     private final ClientOptions options;
     private final boolean diagnostics;
+    private final OwnWrites ownWrites = new OwnWrites();
     private final UUID client = UUID.randomUUID();
     private final Sinks.Many<AgentConnection> connections =
             Sinks.many().replay().latest();
@@ -195,6 +196,15 @@ final class AgentLink implements AutoCloseable {
         return connections.asFlux().filter(this::isCurrent);
     }
 
+    OwnWrites ownWrites() {
+        return ownWrites;
+    }
+
+    /** Emits the connection when its agent has the writes of this client. */
+    Mono<AgentConnection> caughtUp(AgentConnection connection) {
+        return ownWrites.visibleAt(connection, requestTimeout()).thenReturn(connection);
+    }
+
     UUID client() {
         return client;
     }
@@ -258,6 +268,7 @@ final class AgentLink implements AutoCloseable {
         }
         closing.countDown();
         if (open != null) {
+            open.outbox().flush();
             open.close();
         }
         connections.tryEmitComplete();

@@ -39,6 +39,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
@@ -167,16 +168,57 @@ public final class CorrosionClient implements Corrosion {
 
     private AcknowledgedWrite writeAndWait(@Nullable Acknowledgement wanted, Statement... statements) {
         Operation.Write write = new Operation.Write(stored(statements), wanted);
-        return get(onConnection(write, AcknowledgedWrite.class)
-                .next()
-                .retryWhen(Retry.indefinitely()
-                        .filter(e -> e instanceof DisconnectedException disconnected && !disconnected.wasSent()))
-                .onErrorMap(
-                        DisconnectedException.class,
-                        e -> new CorrosionException(
-                                e.getMessage()
-                                        + " during a transaction, which may still be committed: check before executing it again",
-                                e)));
+        long start = System.nanoTime();
+        while (true) {
+            AgentConnection open = get(link.requireConnection(), remaining(start));
+            Answer answer = new Answer();
+            RunningCall call = open.call(write, 1, answer);
+            try {
+                return get(
+                        answer.result.asMono(),
+                        remaining(start).plus(wanted == null ? Duration.ZERO : wanted.timeout()));
+            } catch (CorrosionException e) {
+                call.cancel();
+                if (e.equals(answer.refusal)) {
+                    throw e;
+                }
+                if (!call.withdraw()) {
+                    throw new UnknownOutcomeException(
+                            e.getMessage()
+                                    + " during a transaction, which may still be committed: check before executing it again",
+                            e);
+                }
+                if (!(e instanceof DisconnectedException) || remaining(start).isNegative()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Duration remaining(long startNanos) {
+        return link.requestTimeout().minusNanos(System.nanoTime() - startNanos);
+    }
+
+    /** Answer to a transaction. */
+    private final class Answer implements RunningCall.Results {
+        private final Sinks.One<AcknowledgedWrite> result = Sinks.one();
+        private volatile @Nullable RuntimeException refusal;
+
+        @Override
+        public void next(Object value) {
+            AcknowledgedWrite written = (AcknowledgedWrite) value;
+            link.ownWrites().add(written.result());
+            result.tryEmitValue(written);
+        }
+
+        @Override
+        public void end() {}
+
+        @Override
+        public void failed(RuntimeException error) {
+            refusal = error instanceof DisconnectedException ? null : error;
+            result.tryEmitError(error);
+        }
     }
 
     @Override
@@ -187,11 +229,18 @@ public final class CorrosionClient implements Corrosion {
 
     @Override
     public List<Row> query(Statement statement) {
-        return get(stream(new Operation.Query(stored(statement)), Operation.Rows.class)
-                .collectList()
-                .map(parts -> parts.size() == 1
-                        ? parts.get(0).rows()
-                        : parts.stream().flatMap(part -> part.rows().stream()).toList()));
+        List<Operation.Rows> parts = all(new Operation.Query(stored(statement)), Operation.Rows.class);
+        return parts.size() == 1
+                ? parts.get(0).rows()
+                : parts.stream().flatMap(part -> part.rows().stream()).toList();
+    }
+
+    /** Emits the rows of a query as fast as they are requested. Fails if the connection is lost. */
+    public Flux<Row> rows(Statement statement) {
+        return onConnection(new Operation.Query(stored(statement)), Operation.Rows.class)
+                .timeout(Mono.delay(link.requestTimeout()))
+                .publishOn(Schedulers.boundedElastic(), 4)
+                .concatMapIterable(Operation.Rows::rows, 1);
     }
 
     @Override
@@ -285,11 +334,12 @@ public final class CorrosionClient implements Corrosion {
     }
 
     <T> T one(Operation operation, Class<T> type) {
-        return get(stream(operation, type).next());
+        return get(Retries.bounded(onConnection(operation, type)).next());
     }
 
     <T> List<T> all(Operation operation, Class<T> type) {
-        return get(stream(operation, type).collectList());
+        return get(Retries.bounded(onConnection(operation, type).collectList().flux())
+                .next());
     }
 
     /** Executes an operation that may be repeated on a new connection. */
@@ -301,6 +351,11 @@ public final class CorrosionClient implements Corrosion {
     /** Endless operations complete when the client is closed; others fail. */
     private <T> Flux<T> onConnection(Operation operation, Class<T> type) {
         Mono<AgentConnection> connection = operation.isEndless() ? link.connection() : link.requireConnection();
+        if (operation instanceof Operation.Query) {
+            connection = connection.flatMap(link::caughtUp);
+        } else if (operation instanceof Operation.Live) {
+            connection = connection.flatMap(open -> link.caughtUp(open).onErrorReturn(open));
+        }
         return connection.flatMapMany(open -> ResultStream.of(open, operation, type));
     }
 
@@ -313,9 +368,10 @@ public final class CorrosionClient implements Corrosion {
      * callers do not all wait for one that stays away.
      */
     private <T> T get(Mono<T> result, Duration timeout) {
+        CompletableFuture<T> future = result.toFuture();
         try {
             long millis = timeout.minus(link.state().lostFor()).toMillis();
-            return Objects.requireNonNull(await(result.toFuture(), Math.max(0, millis)));
+            return Objects.requireNonNull(await(future, Math.max(0, millis)));
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException known) {
                 known.addSuppressed(new CorrosionException("called here"));
@@ -328,6 +384,8 @@ public final class CorrosionClient implements Corrosion {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CorrosionException("interrupted while waiting for an agent", e);
+        } finally {
+            future.cancel(false);
         }
     }
 

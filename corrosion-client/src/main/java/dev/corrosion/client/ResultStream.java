@@ -33,6 +33,9 @@ final class ResultStream<T> implements RunningCall.Results {
     }
 
     private synchronized void request(AgentConnection connection, Operation operation, long count) {
+        if (sink.isCancelled()) {
+            return;
+        }
         if (call == null) {
             call = connection.call(operation, count, this);
         } else {

@@ -12,9 +12,11 @@ import dev.corrosion.SubscriptionOptions.Position;
 import dev.corrosion.client.protocol.Operation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Signal;
 import reactor.util.retry.Retry;
 
 /**
@@ -29,7 +31,7 @@ final class ResumingSubscription {
     private final KnownResult known = new KnownResult();
 
     /** Changes of a transaction that is still incomplete. */
-    private final List<SubscriptionEvent> incomplete = new ArrayList<>();
+    private final List<RowChange> incomplete = new ArrayList<>();
 
     /** Position after the last emitted event; null to receive the result again. */
     private @Nullable Position position;
@@ -53,11 +55,18 @@ final class ResumingSubscription {
 
     private Flux<SubscriptionEvent> events() {
         return Flux.defer(() -> link.connection()
+                        .flatMap(open -> link.caughtUp(open).onErrorReturn(open))
                         .flatMapMany(connection -> ResultStream.of(
                                 connection,
                                 new Operation.Subscribe(statement, currentOptions()),
                                 SubscriptionEvent.class)))
-                .concatMapIterable(this::translate)
+                .materialize() // an error must not overtake events that the position already counts
+                .concatMapIterable(signal -> signal.isOnNext()
+                        ? translate(Objects.requireNonNull(signal.get())).stream()
+                                .map(Signal::next)
+                                .toList()
+                        : List.of(signal))
+                .<SubscriptionEvent>dematerialize()
                 .retryWhen(Retry.indefinitely().filter(this::canContinue));
     }
 
@@ -84,12 +93,13 @@ final class ResumingSubscription {
             return end(end);
         }
         RowChange change = (RowChange) event;
-        incomplete.add(known.apply(change));
+        incomplete.add(change);
         if (!change.last()) {
             return List.of();
         }
         position = new Position(subscription, change.changeId());
-        List<SubscriptionEvent> transaction = List.copyOf(incomplete);
+        List<SubscriptionEvent> transaction =
+                incomplete.stream().<SubscriptionEvent>map(known::apply).toList();
         incomplete.clear();
         return transaction;
     }

@@ -13,6 +13,8 @@ final class RunningCall {
     private final boolean endless;
     private final SessionCodec.ResultReader reader;
     private final Results results;
+    private final byte[] message;
+    private boolean withdrawn;
 
     /** Receives results on the thread of the connection, and must not block. */
     interface Results {
@@ -24,7 +26,8 @@ final class RunningCall {
         void failed(RuntimeException error);
     }
 
-    RunningCall(AgentConnection connection, long id, Operation operation, Results results) {
+    RunningCall(AgentConnection connection, long id, Operation operation, byte[] message, Results results) {
+        this.message = message;
         this.connection = connection;
         this.id = id;
         this.endless = operation.isEndless();
@@ -51,8 +54,14 @@ final class RunningCall {
 
     /** Ends the operation; no further results are passed on. */
     void cancel() {
-        if (connection.finish(id) != null) {
+        if (connection.finish(id) != null && !withdraw()) {
             connection.send(new ClientMessage.Cancel(id));
         }
+    }
+
+    /** Returns true if the agent has not received the call and never will. */
+    synchronized boolean withdraw() {
+        withdrawn = withdrawn || connection.outbox().withdraw(message);
+        return withdrawn;
     }
 }

@@ -69,6 +69,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
@@ -302,6 +303,16 @@ final class CorrosionNode implements Corrosion {
         requireOpen();
         replication.beforeRead();
         return context.database().read(connection -> Statements.query(connection, statement));
+    }
+
+    @Override
+    public void forEachRow(Statement statement, Consumer<Row> action) {
+        requireOpen();
+        replication.beforeRead();
+        context.database().read(connection -> {
+            Statements.forEachRow(connection, statement, action);
+            return true;
+        });
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -92,13 +93,23 @@ public final class Statements {
      * @throws CorrosionException if the result has more rows, it is another statement, or its parameters do not match
      */
     public static List<Row> query(Connection connection, Statement statement, int maxRows) throws SQLException {
+        List<Row> result = new ArrayList<>();
+        forEachRow(
+                connection,
+                statement,
+                addTo(result, maxRows, () -> "the result has more than " + maxRows + " rows: add a WHERE or a LIMIT"));
+        return result;
+    }
+
+    /** Runs a query and passes on each row. */
+    public static void forEachRow(Connection connection, Statement statement, Consumer<Row> action)
+            throws SQLException {
         ParsedStatement parsed = ParsedStatement.parse(statement).withUuidForms();
         parsed.requireQuery();
         try (PreparedStatement prepared = connection.prepareStatement(parsed.sql())) {
             parsed.bind(prepared);
             try (ResultSet rows = prepared.executeQuery()) {
-                return read(
-                        rows, maxRows, () -> "the result has more than " + maxRows + " rows: add a WHERE or a LIMIT");
+                read(rows, action);
             }
         }
     }
@@ -115,23 +126,33 @@ public final class Statements {
     }
 
     private static List<Row> read(ResultSet rows, int maxRows, Supplier<String> tooMany) throws SQLException {
+        List<Row> result = new ArrayList<>();
+        read(rows, addTo(result, maxRows, tooMany));
+        return result;
+    }
+
+    private static Consumer<Row> addTo(List<Row> result, int maxRows, Supplier<String> tooMany) {
+        return row -> {
+            if (result.size() == maxRows) {
+                throw new CorrosionException(tooMany.get());
+            }
+            result.add(row);
+        };
+    }
+
+    private static void read(ResultSet rows, Consumer<Row> action) throws SQLException {
         ResultSetMetaData meta = rows.getMetaData();
         List<String> columns = new ArrayList<>();
         for (int i = 1; i <= meta.getColumnCount(); i++) {
             columns.add(meta.getColumnLabel(i));
         }
         columns = List.copyOf(columns);
-        List<Row> result = new ArrayList<>();
         while (rows.next()) {
-            if (result.size() == maxRows) {
-                throw new CorrosionException(tooMany.get());
-            }
             @Nullable Object[] values = new @Nullable Object[columns.size()];
             for (int i = 0; i < values.length; i++) {
                 values[i] = SqlValues.read(rows, i + 1);
             }
-            result.add(Row.of(columns, values));
+            action.accept(Row.of(columns, values));
         }
-        return result;
     }
 }

@@ -27,13 +27,17 @@ final class ClientSessions implements AutoCloseable {
 
     private final Corrosion corrosion;
     private final Workers workers = new Workers(MAX_WAITING / 2);
+
+    /** Threads that wait for the writer, so that reads and greetings do not. */
+    private final Workers writers = new Workers(MAX_WAITING / 2);
+
     private final SessionOperations operations;
     private final Map<UUID, ClientSession> sessions = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     ClientSessions(Corrosion corrosion, ReadAccess reading) {
         this.corrosion = corrosion;
-        this.operations = new SessionOperations(corrosion, reading, workers);
+        this.operations = new SessionOperations(corrosion, reading, workers, writers);
     }
 
     ClientSession open(Caller caller, ClientSession.Output output) {
@@ -68,7 +72,7 @@ final class ClientSessions implements AutoCloseable {
     /** Executes what a client has left unless it has returned by then, and tries again if the database is busy. */
     void executeLeft(UUID client, Duration delay, Statement... statements) {
         Mono<?> write = Mono.defer(() ->
-                        sessions.containsKey(client) ? Mono.empty() : workers.call(() -> corrosion.write(statements)))
+                        sessions.containsKey(client) ? Mono.empty() : writers.call(() -> corrosion.write(statements)))
                 .retryWhen(Retry.backoff(CLEANUP_ATTEMPTS, CLEANUP_DELAY));
         (delay.isZero() ? write : Mono.delay(delay).filter(tick -> !closed).flatMap(tick -> write))
                 .subscribe(done -> {}, e -> log.warn("Failed to clean up after a client that is gone", e));
@@ -77,6 +81,7 @@ final class ClientSessions implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        writers.close();
         workers.close();
     }
 }

@@ -3,13 +3,12 @@ package dev.corrosion.http;
 import dev.corrosion.AcknowledgedWrite;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Operations;
-import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.http.AccessToken.Scope;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -19,15 +18,15 @@ import reactor.core.scheduler.Schedulers;
 /** Executes operations of clients on the node, with the permissions of the client. */
 final class SessionOperations {
 
-    /** Number of rows that are sent as one message. */
-    private static final int PART = 500;
-
+    private final AtomicLong spooledBytes = new AtomicLong();
     private final Corrosion corrosion;
     private final ReadAccess reading;
     private final Workers workers;
+    private final Workers writers;
     private final BackupStream backups;
 
-    SessionOperations(Corrosion corrosion, ReadAccess reading, Workers workers) {
+    SessionOperations(Corrosion corrosion, ReadAccess reading, Workers workers, Workers writers) {
+        this.writers = writers;
         this.corrosion = corrosion;
         this.reading = reading;
         this.workers = workers;
@@ -36,13 +35,19 @@ final class SessionOperations {
 
     Flux<?> execute(Caller caller, Operation operation) {
         if (operation instanceof Operation.Query query) {
-            return call(() -> {
-                        reading.require(caller, query.statement());
-                        return parts(corrosion.query(query.statement()));
-                    })
-                    .flatMapIterable(parts -> parts);
+            return Flux.using(
+                    () -> new SpooledRows(() -> corrosion.status().database(), spooledBytes),
+                    rows -> workers.call(() -> {
+                                reading.require(caller, query.statement());
+                                corrosion.forEachRow(query.statement(), rows::add);
+                                return rows;
+                            })
+                            .flatMapMany(this::parts),
+                    SpooledRows::close);
         } else if (operation instanceof Operation.Write write) {
-            return write.wanted() == null ? call(() -> write(caller, write)) : callForLong(() -> write(caller, write));
+            return write.wanted() == null
+                    ? writers.call(() -> write(caller, write)).flux()
+                    : callForLong(() -> write(caller, write));
         } else if (operation instanceof Operation.Await wait) {
             return callForLong(() -> {
                 caller.require(Scope.READ);
@@ -112,12 +117,10 @@ final class SessionOperations {
         }
     }
 
-    private static List<Operation.Rows> parts(List<Row> rows) {
-        List<Operation.Rows> parts = new ArrayList<>();
-        for (int from = 0; from < rows.size(); from += PART) {
-            parts.add(new Operation.Rows(rows.subList(from, Math.min(rows.size(), from + PART))));
-        }
-        return parts;
+    private Flux<Operation.Rows> parts(SpooledRows rows) {
+        Flux<Operation.Rows> parts = Flux.<Operation.Rows>generate(sink -> sink.next(rows.next()))
+                .takeWhile(part -> !part.rows().isEmpty());
+        return rows.isInMemory() ? parts : parts.subscribeOn(workers.scheduler());
     }
 
     private AcknowledgedWrite write(Caller caller, Operation.Write write) {

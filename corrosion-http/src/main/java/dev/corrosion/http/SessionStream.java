@@ -3,6 +3,7 @@ package dev.corrosion.http;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Failure;
+import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.protocol.RowColumns;
 import dev.corrosion.client.protocol.SessionCodec;
 import org.reactivestreams.Subscription;
@@ -60,7 +61,7 @@ final class SessionStream extends BaseSubscriber<Object> {
             if (!subscribed || requested > 0 || demand == 0 || !session.output().isWritable()) {
                 return;
             }
-            count = Math.min(demand, BATCH);
+            count = Math.min(demand, type == Operation.Rows.class ? 1 : BATCH);
             requested = count;
             demand -= demand == Long.MAX_VALUE ? 0 : count;
         }
