@@ -3,7 +3,6 @@ package dev.corrosion.cli;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
-import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -26,8 +25,9 @@ final class ExportCommand extends AgentCommand {
                 .filter(TableShape.Column::isKey)
                 .map(column -> TableShape.quote(column.name()))
                 .collect(Collectors.joining(", "));
-        Iterable<Row> rows = client.rows(
-                Statement.of("SELECT * FROM " + TableShape.quote(table) + (key.isEmpty() ? "" : " ORDER BY " + key))).toIterable();
+        Iterable<Row> rows = client.rows(Statement.of(
+                        "SELECT * FROM " + TableShape.quote(table) + (key.isEmpty() ? "" : " ORDER BY " + key)))
+                .toIterable();
         output.printData(shape.columns().stream().map(TableShape.Column::name).toList(), rows);
         return SUCCESS;
     }

@@ -66,10 +66,11 @@ final class Output {
     /** Prints rows for programs: as CSV unless JSON is wanted. */
     void printData(List<String> columns, Iterable<Row> rows) {
         if (isJson()) {
-rows.forEach(row -> out().println(JsonRows.object(row)));
+            rows.forEach(row -> out().println(JsonRows.object(row)));
         } else {
             csv(columns, rows);
-}out().flush();
+        }
+        out().flush();
     }
 
     private void csv(List<String> columns, Iterable<Row> rows) {

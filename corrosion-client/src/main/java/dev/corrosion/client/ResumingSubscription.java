@@ -38,6 +38,7 @@ final class ResumingSubscription {
 
     private UUID subscription = new UUID(0, 0);
     private boolean begun;
+    private int lostBeforeResult;
 
     /** Result that is being received again. */
     private @Nullable RepeatedResult repeated;
@@ -80,6 +81,9 @@ final class ResumingSubscription {
         if (error instanceof SubscriptionLostException && position != null && known.isComplete()) {
             position = null;
             return true;
+        }
+        if (error instanceof DisconnectedException lost && lost.wasSent() && position == null && !known.isComplete()) {
+            return ++lostBeforeResult < 2; // the query may be what ends the agents
         }
         return error instanceof DisconnectedException;
     }

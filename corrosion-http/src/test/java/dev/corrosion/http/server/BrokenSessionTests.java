@@ -88,6 +88,8 @@ class BrokenSessionTests {
         relay.cutAfter.set(20_000);
         assertThatThrownBy(() -> client.query(ALL)).hasMessageContaining("not sent again");
         assertThat(relay.cuts).hasValue(2);
+        assertThatThrownBy(() -> client.subscribe(ALL).blockLast()).hasMessageContaining("lost the connection");
+        assertThat(relay.cuts).hasValue(4);
     }
 
     @Test

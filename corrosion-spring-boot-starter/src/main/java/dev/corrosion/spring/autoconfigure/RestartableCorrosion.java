@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -172,6 +173,11 @@ final class RestartableCorrosion implements Corrosion, SmartLifecycle {
     @Override
     public List<Row> query(Statement statement) {
         return current().query(statement);
+    }
+
+    @Override
+    public void forEachRow(Statement statement, Consumer<Row> action) {
+        current().forEachRow(statement, action);
     }
 
     @Override
