@@ -37,7 +37,7 @@ final class Statements implements AutoCloseable {
             Running running) {
         this.backend = backend;
         this.client = client;
-        this.transaction = new Transaction(backend.database());
+        this.transaction = new Transaction(backend.database(), () -> new SnapshotReads(backend.corrosion(), running));
         this.settings = settings;
         this.channels = channels;
         this.objects = objects;
@@ -80,7 +80,8 @@ final class Statements implements AutoCloseable {
     /**
      * Returns the columns of a statement without running it; null if it returns no rows. Types that are unknown until then are text.
      */
-    @Nullable ResultColumns describe(Prepared prepared) throws SQLException {
+    @Nullable
+    ResultColumns describe(Prepared prepared) throws SQLException {
         ResultColumns known = prepared.columns();
         if (known != null) {
             return known;
@@ -104,7 +105,7 @@ final class Statements implements AutoCloseable {
             return null;
         }
         requireAccess(statement);
-        Connection connection = statement.kind() == Kind.CATALOG_QUERY ? catalog() : transaction.reading();
+        Connection connection = statement.kind() == Kind.CATALOG_QUERY ? catalog() : transaction.querying();
         try (PreparedStatement jdbc = connection.prepareStatement(query)) {
             return ResultColumns.of(jdbc.getMetaData(), statement.columns()).completedBy(null);
         }
@@ -127,6 +128,9 @@ final class Statements implements AutoCloseable {
                         prepared.columns(),
                         cache.isCurrent(prepared.translated()),
                         running);
+                if (kind == Kind.QUERY) {
+                    transaction.ran(statement.sql(), parameters, result);
+                }
                 if (kind == Kind.WRITE && result.columns() != null) {
                     requireReadOf(result);
                 }
@@ -168,7 +172,7 @@ final class Statements implements AutoCloseable {
         return switch (kind) {
             case WRITE -> writing();
             case CATALOG_QUERY -> catalog();
-            default -> transaction.reading();
+            default -> transaction.querying();
         };
     }
 

@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -14,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Transaction of a session, with its JDBC connection. As with PostgreSQL's default isolation, READ COMMITTED, each query sees what is
  * committed when it begins. So queries before the first write run on a reader of their own, and only a write takes the node's writer,
- * until the end of the transaction.
+ * until the end of the transaction. With a stricter isolation they share a snapshot, and the first write checks {@link SnapshotReads}.
  *
  * <p>Statements outside of BEGIN and COMMIT form an implicit transaction until the client's next Sync. Not thread-safe.
  */
@@ -28,7 +29,8 @@ final class Transaction implements AutoCloseable {
     private static final class Mark {
         final String name;
 
-        @Nullable Savepoint savepoint;
+        @Nullable
+        Savepoint savepoint;
 
         Mark(String name) {
             this.name = name;
@@ -51,7 +53,22 @@ final class Transaction implements AutoCloseable {
     /** Whether the JDBC connection is in a transaction: the writer's, or one that only reads. */
     private boolean held;
 
-    Transaction(DataSource database) {
+    /** Set while a transaction that may still write reads from a snapshot. */
+    private @Nullable SnapshotReads reads;
+
+    /** Results of the snapshot that the client may not have read to their end. */
+    private final List<Result> cursors = new ArrayList<>();
+
+    /** Connection of the snapshot, if it had open results at the first write. */
+    private @Nullable Connection cursorConnection;
+
+    /** Whether the snapshot was given up and the writer could not replace it. No savepoint undoes that. */
+    private boolean stale;
+
+    private final Supplier<SnapshotReads> newReads;
+
+    Transaction(DataSource database, Supplier<SnapshotReads> newReads) {
+        this.newReads = newReads;
         this.database = database;
     }
 
@@ -79,9 +96,76 @@ final class Transaction implements AutoCloseable {
         }
     }
 
-    /** Returns the connection for a query. */
+    /** Returns the connection for a query that is not reported to {@link #ran}. */
     Connection reading() throws SQLException {
-        return isolated && !readOnly ? writing() : connection();
+        Connection open = querying();
+        ranUnknown();
+        return open;
+    }
+
+    /** Returns the connection for a query; {@link #ran} must follow if it is run. */
+    Connection querying() throws SQLException {
+        requireFresh();
+        Connection open = connection();
+        if (isolated && !held) {
+            reads = newReads.get();
+            open.setReadOnly(true);
+            open.setAutoCommit(false);
+            held = true;
+        }
+        return open;
+    }
+
+    void ran(String sql, List<@Nullable Object> parameters, Result result) {
+        if (reads != null) {
+            reads.add(sql, parameters);
+            cursors.removeIf(cursor -> !cursor.isOpen());
+            cursors.add(result);
+        }
+    }
+
+    private void ranUnknown() {
+        if (reads != null) {
+            reads.addUnknown();
+        }
+    }
+
+    private void requireFresh() {
+        if (stale) {
+            throw new PgException(
+                    "40001",
+                    "could not serialize access: what the transaction has read may have changed; roll it back and repeat it");
+        }
+    }
+
+    /** Replaces the snapshot with the writer, unless what was read has changed. */
+    private void leaveSnapshot(SnapshotReads seen) throws SQLException {
+        String results = seen.resultsOn(connection());
+        Connection kept = null;
+        if (cursors.stream().anyMatch(Result::isOpen)) {
+            kept = connection;
+            connection = null;
+        }
+        release();
+        cursorConnection = kept;
+        stale = true;
+        try {
+            stale = !seen.holdOn(writer(), results);
+        } finally {
+            if (stale) {
+                release();
+                marks.forEach(mark -> mark.savepoint = null);
+            }
+        }
+    }
+
+    private void forgetSnapshot() {
+        reads = null;
+        cursors.clear();
+        if (cursorConnection != null) {
+            Translated.closeQuietly(cursorConnection);
+            cursorConnection = null;
+        }
     }
 
     private Connection connection() throws SQLException {
@@ -98,6 +182,14 @@ final class Transaction implements AutoCloseable {
         if (readOnly) {
             throw new PgException("25006", "cannot write in a read-only transaction");
         }
+        if (reads != null) {
+            leaveSnapshot(reads);
+        }
+        requireFresh();
+        return writer();
+    }
+
+    private Connection writer() throws SQLException {
         Connection open = connection();
         if (!held) {
             open.setAutoCommit(false);
@@ -113,7 +205,7 @@ final class Transaction implements AutoCloseable {
      * Begins a transaction, or changes the properties of one that has not read or written yet.
      *
      * @param readsOnly whether it cannot write
-     * @param isolates whether all queries see the same state. If it can write, the first of them takes the writer
+     * @param isolates whether all queries see the same state
      */
     void begin(boolean readsOnly, boolean isolates) throws SQLException {
         explicit = true;
@@ -150,6 +242,7 @@ final class Transaction implements AutoCloseable {
         release();
         marks.clear();
         explicit = false;
+        stale = false;
         failed = false;
         readOnly = false;
         isolated = false;
@@ -162,12 +255,14 @@ final class Transaction implements AutoCloseable {
             return;
         }
         failed = true;
+        ranUnknown(); // the error may depend on the data
         if (marks.isEmpty()) {
             release();
         }
     }
 
     private void release() {
+        forgetSnapshot();
         Connection open = connection;
         if (held && open != null) {
             try {
@@ -233,6 +328,7 @@ final class Transaction implements AutoCloseable {
     /** Rolls back and closes the connection; the next statement opens another. */
     @Override
     public void close() {
+        forgetSnapshot();
         Connection open = connection;
         connection = null;
         held = false;

@@ -207,22 +207,43 @@ class JdbcTests {
         }
     }
 
-    @Test
-    void serializableTransactionSeesOneState() throws SQLException {
+    @ParameterizedTest
+    @ValueSource(strings = {"REPEATABLE READ", "SERIALIZABLE"})
+    void isolatedReaderStopsNobodyAndCannotWriteOnStaleReads(String level) throws SQLException {
         try (Connection connection = node.connect()) {
+            execute(connection, "BEGIN ISOLATION LEVEL " + level);
+            execute(connection, "SAVEPOINT s");
+            execute(connection, "SELECT id FROM todo FOR UPDATE");
+            node.corrosion.write(dev.corrosion.Statement.of("INSERT INTO todo (id) VALUES (3)"));
+            assertThat(count(connection)).isEqualTo(2);
+            assertThat(stateOf(() -> execute(connection, "DELETE FROM todo"))).isEqualTo("40001");
+            execute(connection, "ROLLBACK TO s");
+            assertThat(stateOf(() -> count(connection))).isEqualTo("40001");
+            execute(connection, "ROLLBACK");
+            assertThat(count(connection)).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void isolatedTransactionWritesIfItsReadsStillHold() throws SQLException {
+        try (Connection connection = node.connect();
+                Statement cursor = connection.createStatement()) {
             connection.setAutoCommit(false);
             connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
             assertThat(count(connection)).isEqualTo(2);
-            CompletableFuture<Object> write = CompletableFuture.supplyAsync(
-                    () -> node.corrosion.write(dev.corrosion.Statement.of("INSERT INTO todo (id) VALUES (3)")));
+            execute(connection, "SELECT random()");
+            cursor.setFetchSize(1);
+            ResultSet rows = cursor.executeQuery("SELECT id FROM todo");
+            node.corrosion.write(dev.corrosion.Statement.of("UPDATE todo SET title = 'other'"));
             execute(connection, "INSERT INTO todo (id) VALUES (4)");
             assertThat(count(connection)).isEqualTo(3);
-            assertThat(write).isNotDone();
+            assertThat(List.of(rows.next(), rows.next(), rows.next())).containsExactly(true, true, false);
             connection.commit();
 
-            write.join();
-            assertThat(count(connection)).isEqualTo(4);
+            execute(connection, "SELECT random() FROM todo");
+            execute(connection, "INSERT INTO todo (id) VALUES (5)");
             connection.commit();
+            assertThat(count(connection)).isEqualTo(4);
         }
     }
 
