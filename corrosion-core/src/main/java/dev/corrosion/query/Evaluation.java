@@ -3,6 +3,7 @@ package dev.corrosion.query;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.store.ResultBytes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Maintained result of one query with its parameters. Each call receives a snapshot in a read transaction and returns
  * the difference to the state of the previous call. A failed call changes nothing and may be repeated, with later
- * changes added.
+ * changes added. A result that has outgrown its size fails from then on.
  *
  * <p>For one thread at a time.
  */
@@ -33,6 +34,7 @@ public final class Evaluation {
     private final RowIds ids = new RowIds();
     private QueryAnalysis analysis;
     private Plan plan;
+    private long bytes;
     private @Nullable KeptResult result;
     private @Nullable Listener listener;
 
@@ -66,7 +68,7 @@ public final class Evaluation {
      */
     public List<ResultRow> start(Connection snapshot) throws SQLException {
         analyzeFirst(snapshot);
-        follow(snapshot, null);
+        counted(follow(snapshot, null));
         return rows();
     }
 
@@ -90,7 +92,8 @@ public final class Evaluation {
         if (!(plan instanceof RerunPlan)) {
             changes.addAll(follow(snapshot, null)); // the same rows, maintained by another plan
         }
-        return changes;
+        told.forEach(row -> bytes += QueryRun.ROW_OVERHEAD + ResultBytes.of(row.row()));
+        return counted(changes);
     }
 
     private void analyzeFirst(Connection snapshot) throws SQLException {
@@ -112,6 +115,24 @@ public final class Evaluation {
      * @throws CorrosionException if the result has too many rows, or other columns after a change of the schema
      */
     public List<ResultChange> update(Connection snapshot, ChangedRows changed) throws SQLException {
+        run.requireFits(bytes);
+        return counted(changes(snapshot, changed));
+    }
+
+    /** Adds changes to the size of the result, which can outgrow its limit in small steps. */
+    private List<ResultChange> counted(List<ResultChange> changes) {
+        for (ResultChange change : changes) {
+            long size = QueryRun.ROW_OVERHEAD + ResultBytes.of(change.row());
+            bytes += change.type() == SubscriptionEvent.Type.DELETE ? -size : size;
+            if (change.old() != null) {
+                bytes -= QueryRun.ROW_OVERHEAD + ResultBytes.of(change.old());
+            }
+        }
+        run.requireFits(bytes);
+        return changes;
+    }
+
+    private List<ResultChange> changes(Connection snapshot, ChangedRows changed) throws SQLException {
         KeptResult kept = started();
         if (engine.schemaVersion(snapshot) != analysis.schemaVersion()) {
             return analyzeAgain(snapshot, changed);
@@ -139,7 +160,8 @@ public final class Evaluation {
         return result == null ? 0 : result.size();
     }
 
-    @Nullable KeptResult result() {
+    @Nullable
+    KeptResult result() {
         return result;
     }
 

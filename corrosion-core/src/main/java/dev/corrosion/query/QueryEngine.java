@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.ResultBytes;
 import dev.corrosion.store.Statements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -29,12 +30,18 @@ public final class QueryEngine {
     static final int MAX_ANALYSES = 1024;
 
     private final int maxRows;
+    private final long maxBytes;
     private final StatementCache statements = new StatementCache();
     private final LinkedHashMap<String, QueryAnalysis> analyses = new LinkedHashMap<>(64, 0.75f, true);
     private @Nullable DatabaseSchema catalog;
 
     /** @param maxRows maximum number of rows of a result, which is kept in memory */
     public QueryEngine(int maxRows) {
+        this(maxRows, ResultBytes.MAX);
+    }
+
+    QueryEngine(int maxRows, long maxBytes) {
+        this.maxBytes = maxBytes;
         this.maxRows = maxRows;
     }
 
@@ -76,7 +83,7 @@ public final class QueryEngine {
                     "a parameter is 'now' and the query calls a function of time, so its result may"
                             + " change without any row having changed; give the time itself");
         }
-        return new Evaluation(this, query, analysis, new QueryRun(statements, values, maxRows));
+        return new Evaluation(this, query, analysis, new QueryRun(statements, values, maxRows, maxBytes));
     }
 
     /** Returns the prepared statements of a connection, for other reads on it. */

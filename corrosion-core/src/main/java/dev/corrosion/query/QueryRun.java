@@ -1,6 +1,7 @@
 package dev.corrosion.query;
 
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.ResultBytes;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -15,8 +16,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param parameters parameters of the query as SQLite stores them
  * @param maxRows maximum number of rows per statement
+ * @param maxBytes maximum size of the rows of a statement, and of the result
  */
-record QueryRun(StatementCache statements, List<@Nullable Object> parameters, int maxRows) {
+record QueryRun(StatementCache statements, List<@Nullable Object> parameters, int maxRows, long maxBytes) {
+
+    /** Approximate heap for the id, key and index entries of a maintained row. */
+    static final int ROW_OVERHEAD = 200;
 
     /**
      * Executes a statement.
@@ -32,16 +37,26 @@ record QueryRun(StatementCache statements, List<@Nullable Object> parameters, in
         try (ResultSet rows = statement.executeQuery()) {
             int width = rows.getMetaData().getColumnCount();
             int count = 0;
+            long bytes = 0;
             while (rows.next()) {
                 if (++count > maxRows) {
                     throw tooMany();
                 }
+                bytes += ROW_OVERHEAD;
                 @Nullable Object[] values = new @Nullable Object[width];
                 for (int i = 0; i < width; i++) {
                     values[i] = SqlValues.read(rows, i + 1);
+                    bytes += ResultBytes.ofValue(values[i]);
+                    requireFits(bytes);
                 }
                 consumer.accept(values);
             }
+        }
+    }
+
+    void requireFits(long bytes) {
+        if (bytes > maxBytes) {
+            throw new CannotFollow(ResultBytes.tooLarge(maxBytes));
         }
     }
 

@@ -132,9 +132,14 @@ public final class Statements {
     }
 
     private static Consumer<Row> addTo(List<Row> result, int maxRows, Supplier<String> tooMany) {
+        long[] bytes = {0};
         return row -> {
             if (result.size() == maxRows) {
                 throw new CorrosionException(tooMany.get());
+            }
+            bytes[0] += ResultBytes.of(row);
+            if (bytes[0] > ResultBytes.MAX) {
+                throw new CorrosionException(ResultBytes.tooLarge(ResultBytes.MAX));
             }
             result.add(row);
         };

@@ -1,6 +1,7 @@
 package dev.corrosion.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.Row;
 import dev.corrosion.SubscriptionEvent;
@@ -58,6 +59,24 @@ class EvaluationTest {
 
         assertThat(evaluation.tier()).as(evaluation.reason()).isEqualTo(1);
         assertThat(evaluation.rows()).extracting(ResultRow::row).containsExactlyElementsOf(rerun(sql));
+    }
+
+    @Test
+    void limitsBytesAtStartAndWhenResultGrows() throws SQLException {
+        QueryEngine small = new QueryEngine(1000, 100_000);
+        assertThatThrownBy(
+                        () -> small.evaluation(connection, dev.corrosion.Statement.of("SELECT zeroblob(40000) FROM t"))
+                                .start(connection))
+                .hasMessageContaining("100000 bytes");
+        Evaluation growing =
+                small.evaluation(connection, dev.corrosion.Statement.of("SELECT t, zeroblob(40000) FROM u"));
+        growing.start(connection);
+        for (int i = 0; i < 10; i++) {
+            execute("REPLACE INTO u VALUES (" + i % 2 + ", " + i + ")");
+            growing.update(connection, changed("u", i % 2));
+        }
+        execute("INSERT INTO u VALUES (2, 0)");
+        assertThatThrownBy(() -> growing.update(connection, changed("u", 2))).hasMessageContaining("100000 bytes");
     }
 
     @Test

@@ -47,6 +47,13 @@ class StatementsTest {
     }
 
     @Test
+    void refusesResultBeyondItsShareOfTheHeap() {
+        Statement endless = Statement.of(
+                "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT zeroblob(40000) FROM n");
+        assertThatThrownBy(() -> Statements.query(connection, endless)).hasMessageContaining("-Xmx");
+    }
+
+    @Test
     void findsRowsByUuidInEitherForm() throws SQLException {
         UUID id = UUID.fromString("00112233-4455-6677-8899-aabbccddeeff");
         Statements.execute(connection, Statement.of("INSERT INTO t VALUES (?, 'text')", id));
