@@ -63,6 +63,9 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
 
     private final Workers extensionWorkers;
 
+    /** Transactions wait for the writer, so they share neither permits nor threads with requests that read. */
+    private final Workers writeWorkers;
+
     /** Creates the API without extensions. */
     public HttpApi(Corrosion corrosion, HttpApiOptions options) {
         this(corrosion, options, List.of());
@@ -88,6 +91,9 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
         requests = new Gate(limits.requests(), "max concurrency limit reached");
         extensionWorkers = new Workers(limits.requests());
         extensionRequests = new Gate(limits.requests(), "max concurrency limit reached");
+        writeWorkers = new Workers(limits.requests());
+        Gate writes = new Gate(limits.requests(), "max concurrency limit reached");
+        Gate probes = new Gate(MAX_SLOW, "max concurrency limit reached");
         Gate expensive = new Gate(MAX_SLOW, "max concurrency limit reached");
         Gate streams = new Gate(limits.streams(), "limit of " + limits.streams() + " open streams reached");
         DataSource database = corrosion.dataSource(DataSourceOptions.defaults().withWaitTimeout(WAIT_FOR_READER));
@@ -97,13 +103,13 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
         sessions = new ClientSessions(corrosion, authorizer);
         routes = Map.of(
                 ROOT + "transactions",
-                new Route("POST", requests, new Transactions(corrosion, workers, limits)::handle),
+                new Route("POST", writes, new Transactions(corrosion, writeWorkers, limits)::handle),
                 ROOT + "queries",
                 new Route("POST", requests, new Queries(corrosion, database, authorizer, workers, limits)::handle),
                 SUBSCRIPTIONS,
                 new Route("POST", requests, subscriptions::subscribe),
                 ROOT + "health",
-                new Route("GET", expensive, new Health(corrosion, workers)::handle, false),
+                new Route("GET", probes, new Health(corrosion, extensionWorkers)::handle, false),
                 ROOT + "table_stats",
                 new Route("POST", expensive, new TableStats(corrosion, workers, limits)::handle));
     }
@@ -244,6 +250,7 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
     public void close() {
         sessions.close();
         workers.close();
+        writeWorkers.close();
         extensionWorkers.close();
     }
 }

@@ -106,6 +106,16 @@ class ExtensionTests {
             assertThat(client.send(request(server, "tags?tag=a"), BodyHandlers.ofString())
                             .body())
                     .isEqualTo("[a]");
+            HttpRequest health = HttpRequest.newBuilder(transaction.uri().resolve("/v1/health"))
+                    .build();
+            HttpRequest query = HttpRequest.newBuilder(transaction.uri().resolve("/v1/queries"))
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .header("content-type", "application/json")
+                    .POST(HttpRequest.BodyPublishers.ofString("\"SELECT 1\""))
+                    .build();
+            assertThat(client.send(query, BodyHandlers.ofString()).statusCode()).isEqualTo(200);
+            assertThat(client.send(health, BodyHandlers.ofString()).statusCode())
+                    .isEqualTo(200);
             holder.commit(); // fails if the answer had to wait until the writer was taken from it
         }
     }
