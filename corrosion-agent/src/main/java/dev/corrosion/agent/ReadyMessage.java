@@ -51,7 +51,10 @@ class ReadyMessage {
         if (environment.getProperty("corrosion.console.enabled", Boolean.class, false)) {
             log.info("Console: {}{}", address, environment.getProperty("corrosion.console.path", "/corrosion"));
         }
-        if (corrosion.status().address().getAddress().isLoopbackAddress()) {
+        boolean hasSeeds =
+                !environment.getProperty("corrosion.cluster.bootstrap", "").isBlank()
+                        || environment.containsProperty("corrosion.cluster.bootstrap[0]");
+        if (!hasSeeds && corrosion.status().address().getAddress().isLoopbackAddress()) {
             log.info("Other machines cannot reach this node. To form a cluster, set corrosion.security.secret and"
                     + " corrosion.cluster.bootstrap in corrosion.yaml");
         }
