@@ -15,6 +15,10 @@ final class InstanceList {
             SELECT s.instance_id, s.namespace, s.service, s.host, s.port, s.zone, s.version, s.status, s.status_detail,
                 s.callable, s.standing, s.node_started < n.started_at AS outdated, n.state,
                 coalesce(n.name, s.node_id) AS node, s.updated_at,
+                substr(s.tags, 1, 2001) AS tags, substr(s.metadata, 1, 2001) AS metadata,
+                (SELECT substr(group_concat(c.check_id || ' is ' || lower(c.status)
+                        || iif(c.output = '', '', ': ' || c.output), '; '), 1, 2001)
+                    FROM checks c WHERE c.instance_id = s.instance_id) AS checks,
                 (SELECT group_concat(c.check_id || ': ' || coalesce(nullif(substr(c.output, 1, 200), ''),
                     'critical, without any output so far'), '; ') FROM checks c
                     WHERE c.instance_id = s.instance_id AND c.status = 'CRITICAL') AS critical
@@ -24,6 +28,9 @@ final class InstanceList {
                 AND instr(lower(concat_ws(' ', s.instance_id, s.service, s.host || ':' || s.port, s.zone, s.version, n.name)),
                     lower(?4)) > 0
             ORDER BY s.instance_id LIMIT %d""", Page.SIZE + 1);
+
+    /** Characters shown of tags, metadata and checks. The query reads one more. */
+    private static final int MAX_DETAIL = 2000;
 
     private final Database database;
 
@@ -67,8 +74,18 @@ final class InstanceList {
                 .with("node", row.getString("node"))
                 .with("standing", callable ? row.getString("standing") : "OUT")
                 .with("reason", reason(row, callable))
+                .with("tags", detail(row.getString("tags")))
+                .with("metadata", detail(row.getString("metadata")))
+                .with("checks", detail(row.getString("checks")))
                 .with("updatedAt", row.getLong("updated_at"))
                 .map();
+    }
+
+    private static String detail(@Nullable String text) {
+        if (text == null || text.equals("[]") || text.equals("{}")) {
+            return "";
+        }
+        return text.codePointCount(0, text.length()) > MAX_DETAIL ? text + "..." : text;
     }
 
     private static String reason(ResultSet row, boolean callable) throws SQLException {

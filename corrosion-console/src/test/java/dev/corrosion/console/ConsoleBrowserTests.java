@@ -85,6 +85,9 @@ class ConsoleBrowserTests {
                         + " FROM services WHERE service = 'shop'",
                 "INSERT INTO services (instance_id, service, node_id, host, port, status)"
                         + " VALUES ('stock:1', 'stock', 'gone', '10.0.0.8', 8080, 'UP')",
+                "UPDATE services SET tags = json_array('<b>eu</b>'), metadata = json_object('rack', 'r7')"
+                        + " WHERE instance_id = 'pay:1'",
+                "INSERT INTO checks (instance_id, check_id, output) VALUES ('pay:1', 'ping', 'timeout')",
                 "INSERT INTO config (application, key, value) VALUES ('shop', 'greeting', 'hello'), ('shop', 'db.password', 'xyzzy')",
                 "UPDATE config SET value = 'good evening' WHERE key = 'greeting'",
                 "DELETE FROM orders WHERE id > 240",
@@ -305,6 +308,13 @@ class ConsoleBrowserTests {
             tab.screenshot(TARGET.resolve("console-webflux.png"));
             tab.navigate("about:blank");
         }
+    }
+
+    @Test
+    void showsTagsMetadataAndChecksAsText() {
+        logIn(TestApplication.TOKEN);
+        view("instances/payments", "pay:1");
+        assertThat(tab.text("#view")).contains("<b>eu</b>", "rack", "r7", "ping is critical: timeout");
     }
 
     @Test

@@ -27,7 +27,8 @@ export function showServices() {
 const STANDINGS = { UP: ['up', 'called'], SUSPECT: ['suspect', 'in reserve'], KEPT: ['suspect', 'in reserve'], OUT: ['down', 'not called'] };
 
 const INSTANCES = [
-  { title: 'Instance', className: 'mono', cell: instance => instance.id },
+  { title: 'Instance', className: 'mono', cell: instance => h('div', {}, instance.id,
+    ['tags', 'metadata', 'checks'].map(name => instance[name] && h('small', {}, `${name}: ${instance[name]}`))) },
   { title: 'Service', cell: instance => instance.service },
   { title: 'State', cell: instance => h('div', {}, state(...STANDINGS[instance.standing]),
     instance.reason && h('small', {}, instance.reason + '.')) },
