@@ -1,6 +1,8 @@
 # An agent on each machine, for applications without a node of their own. Change the image. Create the secrets once:
 #   kubectl create secret generic corrosion --from-literal=secret="$(openssl rand -base64 32)" \
 #     --from-literal=agent-token="$(openssl rand -base64 32)"
+# Tables of your own are optional:
+#   kubectl create configmap corrosion-schema --from-file=schema/
 # Seed nodes: the name resolves to all agents.
 apiVersion: v1
 kind: Service
@@ -41,8 +43,8 @@ spec:
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:
-      maxSurge: 1                     # the next agent is ready before the old one stops
-      maxUnavailable: 0
+      maxSurge: 0                     # two agents cannot share the directory of their machine
+      maxUnavailable: 1               # the next machine follows when this agent is synced
   template:
     metadata:
       labels:
@@ -59,10 +61,31 @@ spec:
         fsGroup: 10001
         seccompProfile:
           type: RuntimeDefault
+      tolerations:
+        - operator: Exists            # applications on tainted machines need an agent, too
+      initContainers:
+        - name: permissions           # fsGroup does not apply to a directory of the host
+          image: registry.example.com/corrosion-agent:1
+          command: [chown, "10001:10001", /data]
+          securityContext:
+            runAsNonRoot: false
+            runAsUser: 0
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+              add: [CHOWN]
+          volumeMounts:
+            - name: data
+              mountPath: /data
       containers:
         - name: agent
           image: registry.example.com/corrosion-agent:1
           env:
+            - name: CORROSION_NODE_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             - name: CORROSION_CLUSTER_BOOTSTRAP
               value: corrosion
             - name: CORROSION_SECURITY_SECRET
@@ -98,16 +121,17 @@ spec:
             tcpSocket:
               port: http
             periodSeconds: 10
-          readinessProbe:
-            tcpSocket:
+          readinessProbe:             # fails until the agent is synced; the other probes must not end a long copy
+            httpGet:
+              path: /v1/ready
               port: http
             periodSeconds: 2
           resources:
             requests:
               cpu: 100m
-              memory: 384Mi
+              memory: 512Mi
             limits:
-              memory: 384Mi
+              memory: 768Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -116,7 +140,15 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
+            - name: schema
+              mountPath: /etc/corrosion/schema
+              readOnly: true
       volumes:
         - name: data
-          emptyDir:
-            sizeLimit: 1Gi
+          hostPath:
+            path: /var/lib/corrosion
+            type: DirectoryOrCreate
+        - name: schema
+          configMap:
+            name: corrosion-schema
+            optional: true

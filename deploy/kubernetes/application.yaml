@@ -1,6 +1,7 @@
 # An application whose pods are nodes of the cluster. Change the names and the image. Several applications share the
 # Service "corrosion" and the label "corrosion: node". Create the secret once:
 #   kubectl create secret generic corrosion --from-literal=secret="$(openssl rand -base64 32)"
+# The probes need the dependency spring-boot-starter-actuator in the application.
 # Seed nodes: the name resolves to the pods, also to those that are still starting.
 apiVersion: v1
 kind: Service
@@ -86,7 +87,7 @@ spec:
               cpu: 250m
               memory: 512Mi
             limits:
-              memory: 512Mi
+              memory: 768Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

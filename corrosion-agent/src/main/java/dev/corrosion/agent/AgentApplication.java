@@ -89,7 +89,7 @@ public class AgentApplication {
                         .toArray(String[]::new));
     }
 
-    private static SpringApplication application() {
+    static SpringApplication application() {
         return new SpringApplicationBuilder(AgentApplication.class)
                 .web(WebApplicationType.NONE)
                 .bannerMode(Banner.Mode.OFF)

@@ -41,6 +41,7 @@ class SameHistoryTest {
             selectClass(RollingUpdateTest.class),
             selectMethod(WorkTest.class, "frequentWritesShareTransactionsOfTheReceiver"),
             selectClass(LoneNodeTest.class),
+            selectIteration(selectMethod(RolloutTest.class, "replacedNodesAreAvailableWithAllRowsOnly", "long"), 0),
             selectClass(LongAbsenceTest.class),
             selectClass(WholeRowsTest.class),
             selectClass(ShortStorm.class));

@@ -104,6 +104,20 @@ class DeploymentFilesTest {
         }
     }
 
+    @Test
+    void rolloutOfAgentsWaitsForTheirDataAndKeepsIt() {
+        KubernetesManifest agents = KubernetesManifest.read(DEPLOY.resolve("kubernetes/agent.yaml")).stream()
+                .filter(manifest -> manifest.kind().equals("DaemonSet"))
+                .findFirst()
+                .orElseThrow();
+        assertThat(agents.text("spec.template.spec.containers.readinessProbe.httpGet.path"))
+                .containsExactly("/v1/ready");
+        assertThat(agents.text("spec.template.spec.volumes.hostPath.path")).hasSize(1);
+        assertThat(agents.text("spec.updateStrategy.rollingUpdate.maxSurge"))
+                .as("a second agent cannot open the same directory")
+                .containsExactly("0");
+    }
+
     private static Stream<String> labels(KubernetesManifest manifest, String path) {
         return KubernetesManifest.at(manifest.content(), path)
                 .flatMap(labels -> labels.getAsJsonObject().entrySet().stream())
