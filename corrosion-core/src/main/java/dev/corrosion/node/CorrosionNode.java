@@ -82,6 +82,7 @@ final class CorrosionNode implements Corrosion {
     private static final Logger log = LoggerFactory.getLogger(CorrosionNode.class);
 
     private static final int LEAVE_TIMEOUT_SECONDS = 2;
+    private static final int LAST_WRITE_SECONDS = 10;
 
     /** A migration may copy whole tables. */
     private static final Duration MIGRATION_TIMEOUT = Duration.ofMinutes(10);
@@ -413,6 +414,7 @@ final class CorrosionNode implements Corrosion {
         }
         dataSources.close();
         try {
+            awaitLastWrite();
             leave().get(LEAVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -420,6 +422,33 @@ final class CorrosionNode implements Corrosion {
             log.warn("Failed to tell the other members that this node leaves: {}", e.toString());
         }
         release();
+    }
+
+    /**
+     * Waits until a member has the last write. Nodes that wait to be synced are replaced by rollouts, often with their disks; others
+     * deliver their writes after the restart. Asks anew each second, since the members may be leaving, too.
+     */
+    private void awaitLastWrite() throws InterruptedException, ExecutionException {
+        if (options.waitForSync() == null) {
+            return;
+        }
+        WriteResult last = new WriteResult(actorId(), context.replica().version(), List.of(), List.of());
+        Acknowledgement wanted = Acknowledgement.byNodes(1).within(Duration.ofSeconds(1));
+        for (int i = 0; i < LAST_WRITE_SECONDS; i++) {
+            try {
+                if (membership.view().stream().noneMatch(Member::isPresent)
+                        || replication
+                                .acknowledgements()
+                                .collect(last, wanted)
+                                .get(LEAVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                                .sufficient()) {
+                    return;
+                }
+            } catch (TimeoutException e) {
+                break; // the event loop is stalled
+            }
+        }
+        log.warn("No member has confirmed the last write of this node: keep its data directory, and start it again");
     }
 
     /** Tells the other members that this node leaves; completes when the messages have been sent. */
