@@ -17,7 +17,7 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Registers instances on behalf of processes that are not nodes, such as services that do not run on the JVM, and runs
- * their checks. Writes only changes of a status, not every result. Registrations and checks are stored beside the database,
+ * their checks. Writes only changes of a status or of the reason of a failure, not every result. Registrations and checks are stored beside the database,
  * so they survive a restart of the node, and their rows are restored if anything else changes them.
  *
  * <p>Methods that change something return when the rows are written. If that fails, they throw a {@link CorrosionException};

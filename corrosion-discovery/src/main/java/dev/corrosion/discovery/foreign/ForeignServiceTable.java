@@ -7,6 +7,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.discovery.foreign.ServiceColumns.Values;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +25,12 @@ import org.slf4j.LoggerFactory;
 final class ForeignServiceTable {
 
     private static final Logger log = LoggerFactory.getLogger(ForeignServiceTable.class);
+
+    /** Least time between two writes of a check for its output alone, which may differ in each result. */
+    private static final Duration OUTPUT_INTERVAL = Duration.ofMinutes(1);
+
+    private static final String SET_OUTPUT =
+            "UPDATE checks SET output = ?, updated_at = ? WHERE instance_id = ? AND check_id = ?";
 
     private final Corrosion corrosion;
     private final String source;
@@ -73,7 +80,7 @@ final class ForeignServiceTable {
      * Returns the statements that give the rows of an instance the wanted values; none if they have them.
      *
      * @param started start of this run of the node
-     * @param outputs output by check ID; written only with another change of the check
+     * @param outputs output by check ID; written with another change of the check, or as a {@linkplain #isNewReason new reason}
      */
     List<Statement> toPut(String id, ServiceColumns wanted, Instant started, Function<String, String> outputs) {
         List<Statement> statements = new ArrayList<>();
@@ -90,9 +97,12 @@ final class ForeignServiceTable {
             Map<String, Object> check = owned(id, columns);
             String checkId = String.valueOf(check.get("check_id"));
             Row row = present.remove(stored(checkId));
+            String output = stored(outputs.apply(checkId));
             if (row == null || !has(row, check)) {
-                check.put("output", outputs.apply(checkId));
+                check.put("output", output);
                 statements.add(upsert("checks", check));
+            } else if (isNewReason(row, output, started)) {
+                statements.add(Statement.of(SET_OUTPUT, output, clock.millis(), instanceId(id), stored(checkId)));
             }
         }
         for (Row row : present.values()) {
@@ -100,6 +110,26 @@ final class ForeignServiceTable {
                     "DELETE FROM checks WHERE instance_id = ? AND check_id = ?", instanceId(id), row.get("check_id")));
         }
         return statements;
+    }
+
+    /** Returns whether to write the output of a check that keeps failing: the first at once, others after an interval. */
+    private boolean isNewReason(Row check, String output, Instant started) {
+        if (CheckStatus.PASSING.name().equals(check.get("status")) || output.equals(check.get("output"))) {
+            return false;
+        }
+        if (output.isEmpty() && isRecent(started.toEpochMilli())) {
+            return false; // the reason of the last run stays while this one has no result yet
+        }
+        return "".equals(check.get("output")) || !(check.get("updated_at") instanceof Long at && isRecent(at));
+    }
+
+    private boolean isRecent(long millis) {
+        return Math.abs(clock.millis() - millis) < OUTPUT_INTERVAL.toMillis();
+    }
+
+    /** Returns whether a statement only brings the output of a check up to date. */
+    static boolean setsOutput(Statement statement) {
+        return statement.sql().equals(SET_OUTPUT);
     }
 
     private Map<String, Object> owned(String id, Map<String, Object> columns) {

@@ -227,6 +227,7 @@ final class RowPublisher {
             statements.addAll(wanted.isEmpty() ? table.toRemove(id) : table.toPut(id, wanted.get(), run, this::output));
         }
         table.write(statements);
+        statements.removeIf(ForeignServiceTable::setsOutput);
         if (!batch.own && !statements.isEmpty()) {
             log.info(
                     "Corrected {} rows that differed from what is registered with this node through Consul's API",

@@ -30,6 +30,7 @@ final class RunningChecks {
     /** Is told about checks. */
     interface Listener {
 
+        /** Called for a new status, and for the first output of a check that does not pass. */
         void statusChanged(String serviceId);
 
         /** Called after each result while the check {@linkplain RunningChecks#isOverdue is overdue}. */
@@ -189,6 +190,10 @@ final class RunningChecks {
                 check.listener.statusChanged(before.serviceId());
             } else if (isOverdue(id)) {
                 check.listener.overdue(before.serviceId(), id);
+            } else if (status != CheckStatus.PASSING
+                    && before.output().isEmpty()
+                    && !result.output().isEmpty()) {
+                check.listener.statusChanged(before.serviceId());
             }
         };
     }

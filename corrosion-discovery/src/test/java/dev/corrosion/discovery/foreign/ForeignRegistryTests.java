@@ -86,6 +86,32 @@ class ForeignRegistryTests {
     }
 
     @Test
+    void writesWhyChecksFailThatHaveNeverPassed() {
+        checkResult = CheckStatus.CRITICAL;
+        registry.register(service("web", http("a", null), tcp("b"), ttl("c", null), ttl("d", null)));
+        registry.report("c", CheckStatus.CRITICAL, "disk full");
+        assertThat(column("SELECT output FROM checks WHERE check_id = 'c'")).containsExactly("disk full");
+        time.advanceTimeBy(TTL);
+        assertThat(column("SELECT output FROM checks WHERE check_id <> 'c' ORDER BY check_id"))
+                .containsExactly("answered CRITICAL", "answered CRITICAL", "No report within the TTL");
+    }
+
+    @Test
+    void writesChangingReasonOnceInAMinuteAndKeepsItOverRestart() {
+        registry.register(service("web", ttl("c", null)));
+        long before = version();
+        for (int second = 0; second < 300; second++) {
+            registry.report("c", CheckStatus.CRITICAL, "attempt " + Math.min(second, 100));
+            time.advanceTimeBy(Duration.ofSeconds(1));
+        }
+        assertThat(version() - before).isEqualTo(3);
+        registry.stop();
+        node = cluster.join(1, clock.instant());
+        registry = registry(node);
+        assertThat(column("SELECT output FROM checks")).containsExactly("attempt 100");
+    }
+
+    @Test
     void httpCheckFollowsResults() {
         registry.register(service("web", http("web:http", null)));
         time.advanceTimeBy(Duration.ofSeconds(1));
