@@ -71,7 +71,7 @@ final class PendingWrite<T> implements Watchdog.Watched {
         this.deadline = timeout == null ? 0 : System.nanoTime() + timeout.toNanos();
         this.queue = queue;
         this.watchdog = watchdog;
-        this.alone = lane != WriteLane.LOCAL || task.needsOwnTransaction();
+        this.alone = (lane != WriteLane.LOCAL && lane != WriteLane.URGENT) || task.needsOwnTransaction();
     }
 
     boolean replacesContent() {

@@ -179,7 +179,8 @@ final class SqliteDatabase implements Database {
 
     @Override
     public <T> CompletableFuture<T> write(WriteTask<T> task, Duration timeout) {
-        return writer.submit(task, WriteLane.LOCAL, DatabaseOptions.requireTimeout(timeout));
+        return writer.submit(
+                task, task.isUrgent() ? WriteLane.URGENT : WriteLane.LOCAL, DatabaseOptions.requireTimeout(timeout));
     }
 
     @Override

@@ -6,6 +6,9 @@ enum WriteLane {
     /** Transactions of the application. Rejected when the queue is full. */
     LOCAL(4096),
 
+    /** Local transactions that must not wait behind the others. */
+    URGENT(4096),
+
     /** Changes of peers. Limited by the caller, since rejecting them would discard received data. */
     APPLY(Integer.MAX_VALUE),
 

@@ -33,4 +33,9 @@ public interface WriteTask<T> {
     default boolean replacesContent() {
         return false;
     }
+
+    /** Returns whether the task passes the other local transactions that wait. */
+    default boolean isUrgent() {
+        return false;
+    }
 }

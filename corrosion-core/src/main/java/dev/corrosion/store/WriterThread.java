@@ -107,7 +107,7 @@ final class WriterThread implements AutoCloseable {
                 fileBytes,
                 walBytes,
                 flushes,
-                queue.waiting(WriteLane.LOCAL),
+                queue.waiting(WriteLane.LOCAL) + queue.waiting(WriteLane.URGENT),
                 WriteLane.LOCAL.maxWaiting,
                 queue.waiting(WriteLane.APPLY),
                 queue.waiting(WriteLane.MAINTENANCE),

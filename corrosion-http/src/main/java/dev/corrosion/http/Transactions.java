@@ -22,13 +22,11 @@ final class Transactions implements Endpoint {
 
     private final Corrosion corrosion;
     private final Workers workers;
-    private final WritePacer pacer;
     private final HttpApiLimits limits;
 
     Transactions(Corrosion corrosion, Workers workers, HttpApiLimits limits) {
         this.corrosion = corrosion;
         this.workers = workers;
-        this.pacer = new WritePacer(corrosion, Workers.THREADS / 2, System::nanoTime);
         this.limits = limits;
     }
 
@@ -49,7 +47,7 @@ final class Transactions implements Endpoint {
 
     private ApiResponse write(List<Statement> statements) {
         long start = System.nanoTime();
-        WriteResult result = pacer.write(statements.toArray(Statement[]::new));
+        WriteResult result = corrosion.write(statements.toArray(Statement[]::new));
         double seconds = JsonLines.seconds(Duration.ofNanos(System.nanoTime() - start));
         return Responses.json(200, json -> {
             json.writeArrayPropertyStart("results");

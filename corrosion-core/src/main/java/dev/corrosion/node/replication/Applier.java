@@ -148,6 +148,8 @@ public final class Applier {
         for (ApplyEvent event : batch) {
             if (event instanceof ReceivedVersions received) {
                 receive(connection, received, now, outcome);
+            } else if (event instanceof ApplyEvent.Overtaking late) {
+                receive(connection, late.versions(), now - HoldBackQueue.MAX_CATALOGUE_DELAY.toNanos(), outcome);
             } else if (event instanceof ApplyEvent.Compared compared) {
                 holdBack.compared(compared);
             } else if (event instanceof ApplyEvent.FetchFailed fetch) {

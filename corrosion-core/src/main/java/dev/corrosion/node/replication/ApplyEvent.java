@@ -9,6 +9,7 @@ import java.util.Map;
 /** Entry of the {@link ApplyQueue}. */
 public sealed interface ApplyEvent
         permits ReceivedVersions,
+                ApplyEvent.Overtaking,
                 ApplyEvent.Compared,
                 ApplyEvent.FetchFailed,
                 ApplyEvent.PeerGone,
@@ -24,6 +25,9 @@ public sealed interface ApplyEvent
      * @param consistent whether the peer had everything that its versions depend on
      */
     record Compared(long task, ActorId peer, Map<ActorId, RangeSet> needed, boolean consistent) implements ApplyEvent {}
+
+    /** Pushed versions of the service catalogue that have waited in the queue for as long as they may be held back. */
+    record Overtaking(ReceivedVersions versions) implements ApplyEvent {}
 
     /** A fetch has failed or was cancelled, so nobody knows what its versions depend on. */
     record FetchFailed(long task) implements ApplyEvent {}

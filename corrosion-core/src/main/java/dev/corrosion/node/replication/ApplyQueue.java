@@ -28,6 +28,8 @@ import org.slf4j.LoggerFactory;
  * meanwhile forms the next batch, so batches grow with the load. Messages that are not urgent are gathered for {@link
  * #GATHERING} or until the next local read or write, since a transaction costs more than the changes in it.
  *
+ * <p>Pushed versions of the service catalogue overtake a backlog after {@link HoldBackQueue#MAX_CATALOGUE_DELAY}.
+ *
  * <p>If a batch fails because of one version, it runs again with a savepoint for each, so that the others succeed.
  *
  * <p>Bounded in bytes: beyond the limit, {@link Receipt#room} completes only when there is room again, and the
@@ -49,8 +51,8 @@ public final class ApplyQueue {
     /** Queued bytes from which senders are held back. */
     private static final long MAX_WAITING_BYTES = 32L << 20;
 
-    /** Bytes of one batch, which is one SQLite transaction. */
-    private static final long MAX_BATCH_BYTES = 4L << 20;
+    /** Bytes of one batch, which is one SQLite transaction. The service catalogue waits for its end. */
+    private static final long MAX_BATCH_BYTES = 1L << 20;
 
     private static final int MAX_BATCH_MESSAGES = 1000;
 
@@ -67,6 +69,9 @@ public final class ApplyQueue {
 
     private record Item(ApplyEvent event, long bytes, CompletableFuture<Void> settled) {}
 
+    /** The versions of a queued message that change the service catalogue, and the time from which they overtake. */
+    private record Catalogue(CompletableFuture<Void> settled, ReceivedVersions versions, long due) {}
+
     private static final CompletableFuture<Void> NOTHING = CompletableFuture.completedFuture(null);
 
     private final Database database;
@@ -74,10 +79,14 @@ public final class ApplyQueue {
     private final EventLoop loop;
     private final Predicate<ReceivedVersions> urgent;
     private final Deque<Item> waiting = new ArrayDeque<>();
+    private final Deque<Catalogue> catalogue = new ArrayDeque<>();
     private final List<CompletableFuture<Void>> heldBack = new ArrayList<>();
     private final AtomicBoolean ticking = new AtomicBoolean();
     private long waitingBytes;
     private boolean busy;
+
+    /** Whether the last batch has overtaken. The next one does not, so that the backlog moves. */
+    private boolean overtaken;
 
     /** Whether a queued message must not wait for others. */
     private boolean hurried;
@@ -108,10 +117,15 @@ public final class ApplyQueue {
         CompletableFuture<Void> settled = new CompletableFuture<>();
         CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
         boolean hurry = !(event instanceof ReceivedVersions received) || urgent.test(received) || isHolding();
+        ReceivedVersions ofCatalogue = catalogueOf(event);
         synchronized (this) {
             hurried |= hurry;
             long bytes = event instanceof ReceivedVersions received ? bytes(received.message()) : OTHER_MESSAGE_BYTES;
             waiting.add(new Item(event, bytes, settled));
+            if (ofCatalogue != null) {
+                catalogue.add(
+                        new Catalogue(settled, ofCatalogue, loop.now() + HoldBackQueue.MAX_CATALOGUE_DELAY.toNanos()));
+            }
             waitingBytes += bytes;
             if (waitingBytes > MAX_WAITING_BYTES) {
                 room = new CompletableFuture<>();
@@ -120,6 +134,18 @@ public final class ApplyQueue {
         }
         applyNext();
         return new Receipt(room, settled);
+    }
+
+    private static @Nullable ReceivedVersions catalogueOf(ApplyEvent event) {
+        if (event instanceof ReceivedVersions received
+                && !received.fetched()
+                && received.message() instanceof Changes changes) {
+            List<VersionPart> parts = changes.parts().stream()
+                    .filter(PendingVersion::changesCatalogue)
+                    .toList();
+            return parts.isEmpty() ? null : received.with(new Changes(parts));
+        }
+        return null;
     }
 
     /**
@@ -148,6 +174,11 @@ public final class ApplyQueue {
         return waitingBytes > MAX_WAITING_BYTES;
     }
 
+    /** Returns whether more is queued than one batch takes. */
+    synchronized boolean hasBacklog() {
+        return waitingBytes > MAX_BATCH_BYTES || waiting.size() > MAX_BATCH_MESSAGES;
+    }
+
     /** Returns the queued messages, without the batch in progress. */
     public synchronized NodeActivity.Queue load() {
         return new NodeActivity.Queue("apply", waiting.size(), 0, waitingBytes, MAX_WAITING_BYTES);
@@ -162,14 +193,13 @@ public final class ApplyQueue {
             }
             busy = true;
             begun = loop.now();
-            long bytes = 0;
-            Item item = waiting.peek();
-            while (item != null && (batch.isEmpty() || bytes + item.bytes() <= MAX_BATCH_BYTES)) {
-                bytes += item.bytes();
-                batch.add(waiting.remove());
-                item = batch.size() < MAX_BATCH_MESSAGES ? waiting.peek() : null;
+            if (!overtaken && hasBacklog()) {
+                takeOvertaking(batch);
             }
-            waitingBytes -= bytes;
+            overtaken = !batch.isEmpty();
+            if (!overtaken) {
+                takeInOrder(batch);
+            }
             hurried &= !waiting.isEmpty();
             if (waitingBytes <= MAX_WAITING_BYTES / 2) {
                 released = List.copyOf(heldBack);
@@ -178,6 +208,32 @@ public final class ApplyQueue {
         }
         released.forEach(room -> room.complete(null));
         apply(batch);
+    }
+
+    /** Guarded by this. */
+    @SuppressWarnings("ReferenceEquality") // the future identifies the message
+    private void takeInOrder(List<Item> batch) {
+        long bytes = 0;
+        Item item = waiting.peek();
+        while (item != null && (batch.isEmpty() || bytes + item.bytes() <= MAX_BATCH_BYTES)) {
+            bytes += item.bytes();
+            batch.add(waiting.remove());
+            if (!catalogue.isEmpty() && catalogue.element().settled() == item.settled()) {
+                catalogue.remove();
+            }
+            item = batch.size() < MAX_BATCH_MESSAGES ? waiting.peek() : null;
+        }
+        waitingBytes -= bytes;
+    }
+
+    /** Their messages stay queued, and these versions are skipped as known when their turn comes. Guarded by this. */
+    private void takeOvertaking(List<Item> batch) {
+        long bytes = 0;
+        while (!catalogue.isEmpty() && begun - catalogue.element().due() >= 0 && bytes < MAX_BATCH_BYTES) {
+            ReceivedVersions versions = catalogue.remove().versions();
+            bytes += bytes(versions.message());
+            batch.add(new Item(new ApplyEvent.Overtaking(versions), 0, new CompletableFuture<>()));
+        }
     }
 
     /** Decides whether the next batch has to wait. Guarded by this. */
@@ -241,6 +297,7 @@ public final class ApplyQueue {
                 batch = new ArrayList<>(batch);
                 batch.addAll(waiting);
                 waiting.clear();
+                catalogue.clear();
             }
         }
         for (Item item : batch) {

@@ -15,6 +15,7 @@ import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.sql.GeneratedIds;
+import dev.corrosion.sql.ServiceCatalogue;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.SqlErrors;
 import dev.corrosion.store.Statements;
@@ -91,7 +92,10 @@ public final class LocalWriter {
         beforeWrite.run();
         return counted(
                 refusal == null
-                        ? database.write(new Transaction(connection -> execute(connection, statements), false))
+                        ? database.write(new Transaction(
+                                        connection -> execute(connection, statements),
+                                        false,
+                                        ServiceCatalogue.isWrittenBy(statements)))
                                 .thenApply(Committed::result)
                         : refused());
     }
@@ -109,7 +113,8 @@ public final class LocalWriter {
         };
         return counted(
                 refusal == null
-                        ? database.write(new Transaction(alone, true), timeout).thenApply(Committed::result)
+                        ? database.write(new Transaction(alone, true, false), timeout)
+                                .thenApply(Committed::result)
                         : refused());
     }
 
@@ -160,14 +165,21 @@ public final class LocalWriter {
 
         private final Body body;
         private final boolean solo;
+        private final boolean urgent;
         private final long given = counters.timings.now();
 
         /** Start of the last run, since a transaction may have to run again. Writer thread only. */
         private long begun = given;
 
-        Transaction(Body body, boolean solo) {
+        Transaction(Body body, boolean solo, boolean urgent) {
             this.body = body;
             this.solo = solo;
+            this.urgent = urgent;
+        }
+
+        @Override
+        public boolean isUrgent() {
+            return urgent;
         }
 
         @Override

@@ -6,15 +6,12 @@ import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.protocol.Changes;
 import dev.corrosion.protocol.EmptyVersions;
 import dev.corrosion.protocol.VersionPart;
+import dev.corrosion.sql.ServiceCatalogue;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A version that has arrived completely and is not applied yet, or a range of empty ones. Equal to itself only. */
 final class PendingVersion {
-
-    /** Tables of the service catalogue, whose changes must not wait for long. */
-    private static final Set<String> CATALOGUE = Set.of("services", "checks", "machines");
 
     private static final long CHANGE_BYTES = 100;
 
@@ -69,7 +66,11 @@ final class PendingVersion {
     }
 
     boolean changesCatalogue() {
-        return part != null && part.changes().stream().anyMatch(change -> CATALOGUE.contains(change.table()));
+        return part != null && changesCatalogue(part);
+    }
+
+    static boolean changesCatalogue(VersionPart part) {
+        return part.changes().stream().anyMatch(change -> ServiceCatalogue.contains(change.table()));
     }
 
     /** Returns what this version alone says about its rows. */

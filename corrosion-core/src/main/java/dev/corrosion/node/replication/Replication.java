@@ -168,7 +168,9 @@ public final class Replication {
 
         @Override
         public void versionsSkipped(ActorId actor, ActorId peer) {
-            antiEntropy().versionsSkipped(actor, peer);
+            if (!queue.hasBacklog()) { // otherwise they are probably in it, overtaken by the service catalogue
+                antiEntropy().versionsSkipped(actor, peer);
+            }
         }
 
         @Override
