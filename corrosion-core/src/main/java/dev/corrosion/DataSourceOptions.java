@@ -12,8 +12,11 @@ import java.time.Duration;
  *     interrupted
  * @param waitTimeout how long a caller waits for the writer, a reader or a connection. It should exceed the idle
  *     timeout, so that a forgotten transaction delays others without failing them
+ * @param urgentIdleTimeout replaces a longer idle timeout of a writing transaction while a change of the service catalogue
+ *     waits for the writer. By default there is none
  */
-public record DataSourceOptions(Duration idleTimeout, Duration transactionTimeout, Duration waitTimeout) {
+public record DataSourceOptions(
+        Duration idleTimeout, Duration transactionTimeout, Duration waitTimeout, Duration urgentIdleTimeout) {
 
     /** Longest supported timeout; more could overflow in nanoseconds. */
     private static final Duration MAX = Duration.ofDays(10_000);
@@ -25,6 +28,12 @@ public record DataSourceOptions(Duration idleTimeout, Duration transactionTimeou
         idleTimeout = requirePositive("idle timeout", idleTimeout);
         transactionTimeout = requirePositive("transaction timeout", transactionTimeout);
         waitTimeout = requirePositive("wait timeout", waitTimeout);
+        urgentIdleTimeout = requirePositive("urgent idle timeout", urgentIdleTimeout);
+    }
+
+    /** Creates options with which transactions do not give way to the service catalogue. */
+    public DataSourceOptions(Duration idleTimeout, Duration transactionTimeout, Duration waitTimeout) {
+        this(idleTimeout, transactionTimeout, waitTimeout, MAX);
     }
 
     /** Returns the defaults: idle 30 s, transaction 5 min, wait 60 s. */
@@ -33,15 +42,19 @@ public record DataSourceOptions(Duration idleTimeout, Duration transactionTimeou
     }
 
     public DataSourceOptions withIdleTimeout(Duration timeout) {
-        return new DataSourceOptions(timeout, transactionTimeout, waitTimeout);
+        return new DataSourceOptions(timeout, transactionTimeout, waitTimeout, urgentIdleTimeout);
     }
 
     public DataSourceOptions withTransactionTimeout(Duration timeout) {
-        return new DataSourceOptions(idleTimeout, timeout, waitTimeout);
+        return new DataSourceOptions(idleTimeout, timeout, waitTimeout, urgentIdleTimeout);
     }
 
     public DataSourceOptions withWaitTimeout(Duration timeout) {
-        return new DataSourceOptions(idleTimeout, transactionTimeout, timeout);
+        return new DataSourceOptions(idleTimeout, transactionTimeout, timeout, urgentIdleTimeout);
+    }
+
+    public DataSourceOptions withUrgentIdleTimeout(Duration timeout) {
+        return new DataSourceOptions(idleTimeout, transactionTimeout, waitTimeout, timeout);
     }
 
     private static Duration requirePositive(String name, Duration timeout) {

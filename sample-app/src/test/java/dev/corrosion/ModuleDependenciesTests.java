@@ -43,6 +43,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.client.protocol",
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.autoconfigure",
+                            "dev.corrosion.sql.ServiceCatalogue",
                             "dev.corrosion.sql.SqlToken",
                             "dev.corrosion.sql.SqlTokenizer",
                             "dev.corrosion.store.OverloadedException")),

@@ -12,7 +12,11 @@ final class BorrowedReader extends BorrowedConnection {
 
     private final Duration idleTimeout;
 
-    BorrowedReader(JdbcReaderPool readers, boolean snapshot, Duration idleTimeout) {
+    /** Releases its permits. */
+    final Runnable giveBack;
+
+    BorrowedReader(JdbcReaderPool readers, boolean snapshot, Duration idleTimeout, Runnable giveBack) {
+        this.giveBack = giveBack;
         this.readers = readers;
         this.snapshot = snapshot;
         this.idleTimeout = idleTimeout;

@@ -11,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,10 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     /** Time for the commit or rollback after all other timeouts. */
     private static final Duration GRACE = Duration.ofMinutes(1);
 
+    /** Interval at which an idle transaction looks for urgent writes. */
+    private static final long URGENT_CHECK_NANOS = Duration.ofMillis(100).toNanos();
+
+    private final BooleanSupplier urgent;
     private final DataSourceOptions options;
     private final WriterStatementCache cache;
     private final Consumer<BorrowedWriter> onEnd;
@@ -49,7 +54,12 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
      *
      * @param onEnd called at the end, before the writer thread continues
      */
-    BorrowedWriter(DataSourceOptions options, WriterStatementCache cache, Consumer<BorrowedWriter> onEnd) {
+    BorrowedWriter(
+            DataSourceOptions options,
+            WriterStatementCache cache,
+            BooleanSupplier urgent,
+            Consumer<BorrowedWriter> onEnd) {
+        this.urgent = urgent;
         this.options = options;
         this.cache = cache;
         this.onEnd = onEnd;
@@ -117,10 +127,12 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
 
     private void awaitEnd() {
         long idleNanos = options.idleTimeout().toNanos();
+        long urgentNanos = options.urgentIdleTimeout().toNanos();
         long deadline = System.nanoTime() + options.transactionTimeout().toNanos();
         while (over.getCount() > 0) {
             long left = deadline - System.nanoTime();
             long idleLeft = idleNanos - idleNanos();
+            long urgentLeft = urgentNanos - idleNanos();
             if (!isOpen()) {
                 await(Long.MAX_VALUE); // the thread that ends it waits for the running call
             } else if (left <= 0) {
@@ -130,8 +142,12 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
             } else if (idleLeft <= 0) {
                 String why = "it was idle for " + options.idleTimeout() + " (DataSourceOptions.idleTimeout)";
                 warn(revokeIfIdle(idleNanos, () -> tookTooLong(why)), why);
+            } else if (urgentLeft <= 0 && urgent.getAsBoolean()) {
+                String why = "it was idle for " + options.urgentIdleTimeout()
+                        + " and a change of the service catalogue was waiting";
+                warn(revokeIfIdle(urgentNanos, () -> tookTooLong(why)), why);
             } else {
-                await(Math.min(left, idleLeft));
+                await(Math.min(Math.min(left, idleLeft), Math.max(urgentLeft, URGENT_CHECK_NANOS)));
             }
         }
     }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class CorrosionDataSource implements DataSource {
 
     private final DataSources node;
+    private final ReaderShare share = new ReaderShare();
     private final DataSourceOptions options;
 
     CorrosionDataSource(DataSources node, DataSourceOptions options) {
@@ -25,7 +26,7 @@ final class CorrosionDataSource implements DataSource {
 
     @Override
     public Connection getConnection() throws SQLException {
-        return JdbcConnection.open(node, options);
+        return JdbcConnection.open(node, share, options);
     }
 
     @Override

@@ -3,12 +3,14 @@ package dev.corrosion.jdbc;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.store.Database;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 
 /** Resources shared by all data sources of a node: the connection limit, the readers and the writer. Thread-safe. */
@@ -28,6 +30,7 @@ public final class DataSources implements AutoCloseable {
     private final Semaphore connections = new Semaphore(MAX_CONNECTIONS, true);
     private final Set<BorrowedWriter> writing = ConcurrentHashMap.newKeySet();
     private final Runnable onRead;
+    private final BooleanSupplier urgent;
     private final ScheduledThreadPoolExecutor timer;
     private volatile boolean closed;
 
@@ -37,8 +40,10 @@ public final class DataSources implements AutoCloseable {
      * @param database database of the node
      * @param transactions runs transactions on the same database
      * @param onRead called before each read
+     * @param urgent whether a change of the service catalogue waits for the writer
      */
-    public DataSources(Database database, TransactionRunner transactions, Runnable onRead) {
+    public DataSources(Database database, TransactionRunner transactions, Runnable onRead, BooleanSupplier urgent) {
+        this.urgent = urgent;
         this.onRead = onRead;
         this.transactions = transactions;
         // Tasks are only discarded after close(), which has revoked everything.
@@ -86,10 +91,11 @@ public final class DataSources implements AutoCloseable {
     }
 
     /** Borrows a reader; see {@link JdbcReaderPool#borrow}. */
-    BorrowedConnection borrowReader(boolean snapshot, DataSourceOptions options) throws SQLException {
+    BorrowedConnection borrowReader(boolean snapshot, List<ReaderShare.Limit> limits, DataSourceOptions options)
+            throws SQLException {
         requireOpen();
         onRead.run();
-        return readers.borrow(snapshot, options);
+        return readers.borrow(snapshot, limits, options);
     }
 
     /**
@@ -105,7 +111,7 @@ public final class DataSources implements AutoCloseable {
                             + " transaction first, or write within it (no REQUIRES_NEW inside a transaction that"
                             + " writes)");
         }
-        BorrowedWriter borrowed = new BorrowedWriter(options, cache, writing::remove);
+        BorrowedWriter borrowed = new BorrowedWriter(options, cache, urgent, writing::remove);
         writing.add(borrowed);
         if (closed) {
             borrowed.revoke(SqlExceptions::nodeClosed);

@@ -32,6 +32,7 @@ final class JdbcConnection extends ProxyHandler {
             Connection.TRANSACTION_SERIALIZABLE);
 
     private final DataSources node;
+    private final ReaderShare share;
     private final DataSourceOptions options;
     private final ReentrantLock lock;
     private final Connection proxy;
@@ -48,17 +49,18 @@ final class JdbcConnection extends ProxyHandler {
 
     private int savepoints;
 
-    private JdbcConnection(DataSources node, DataSourceOptions options, ReentrantLock lock) {
+    private JdbcConnection(DataSources node, ReaderShare share, DataSourceOptions options, ReentrantLock lock) {
         super(lock);
         this.node = node;
+        this.share = share;
         this.options = options;
         this.lock = lock;
         this.proxy = Proxies.of(Connection.class, this);
     }
 
-    static Connection open(DataSources node, DataSourceOptions options) throws SQLException {
+    static Connection open(DataSources node, ReaderShare share, DataSourceOptions options) throws SQLException {
         node.connectionOpened(options);
-        return new JdbcConnection(node, options, new ReentrantLock()).proxy;
+        return new JdbcConnection(node, share, options, new ReentrantLock()).proxy;
     }
 
     Connection proxy() {
@@ -83,7 +85,8 @@ final class JdbcConnection extends ProxyHandler {
     }
 
     @Override
-    @Nullable Object call(Object self, Method method, @Nullable Object[] args) throws Throwable {
+    @Nullable
+    Object call(Object self, Method method, @Nullable Object[] args) throws Throwable {
         switch (method.getName()) {
             case "close" -> close();
             case "abort" -> abort();
@@ -252,7 +255,8 @@ final class JdbcConnection extends ProxyHandler {
             return transaction(optionsWith(timeoutSeconds));
         }
         DataSourceOptions limited = optionsWith(timeoutSeconds);
-        return borrowForStatement(sql.writes() ? node.borrowWriter(limited) : node.borrowReader(false, limited));
+        return borrowForStatement(
+                sql.writes() ? node.borrowWriter(limited) : node.borrowReader(false, share.ofStatement, limited));
     }
 
     /** Returns a connection for reading metadata of statements and tables. */
@@ -265,7 +269,7 @@ final class JdbcConnection extends ProxyHandler {
     /** Borrows a separate reader, even within a transaction, until {@link #done}. */
     BorrowedConnection borrowReader() throws SQLException {
         requireOpen();
-        return borrowForStatement(node.borrowReader(true, options));
+        return borrowForStatement(node.borrowReader(true, share.ofStatement, options));
     }
 
     private BorrowedConnection borrowForStatement(BorrowedConnection borrowed) throws SQLException {
@@ -283,7 +287,7 @@ final class JdbcConnection extends ProxyHandler {
     private BorrowedConnection transaction(DataSourceOptions limited) throws SQLException {
         BorrowedConnection running = transaction;
         if (running == null) {
-            running = readOnly ? node.borrowReader(true, limited) : node.borrowWriter(limited);
+            running = readOnly ? node.borrowReader(true, share.ofTransaction, limited) : node.borrowWriter(limited);
             transaction = running;
             requireStillOpen(running);
         }

@@ -7,7 +7,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -26,8 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 final class JdbcReaderPool implements PausableReaders, AutoCloseable {
 
-    /** Maximum number of open results and read-only transactions. */
-    static final int MAX_READERS = 16;
+    /** Maximum number of open results and read-only transactions. Two data sources cannot take them all. */
+    static final int MAX_READERS = 2 * ReaderShare.MAX_READERS + 4;
 
     private static final Logger log = LoggerFactory.getLogger(JdbcReaderPool.class);
 
@@ -45,7 +47,8 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
 
     private final Supplier<Connection> opener;
     private final ScheduledExecutorService timer;
-    private final Semaphore permits = new Semaphore(MAX_READERS, true);
+    private final ReaderShare.Limit all = new ReaderShare.Limit(MAX_READERS, "of the node");
+    private final Semaphore permits = all.permits();
     private final Deque<Connection> idle;
     private final Set<BorrowedReader> borrowed;
     private final AtomicBoolean checkScheduled = new AtomicBoolean();
@@ -81,19 +84,20 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
      * @param snapshot whether all reads must see the same snapshot
      * @throws SQLException if no reader becomes available in time, or the node is closed
      */
-    BorrowedConnection borrow(boolean snapshot, DataSourceOptions options) throws SQLException {
-        acquire(options.waitTimeout());
+    BorrowedConnection borrow(boolean snapshot, List<ReaderShare.Limit> limits, DataSourceOptions options)
+            throws SQLException {
+        Runnable giveBack = acquire(limits, options.waitTimeout());
         Connection connection;
         try {
             connection = take(snapshot);
         } catch (SQLException e) {
-            permits.release();
+            giveBack.run();
             throw SqlExceptions.translate(e);
         } catch (CorrosionException e) {
-            permits.release();
+            giveBack.run();
             throw SqlExceptions.fromNode(e);
         }
-        BorrowedReader reader = new BorrowedReader(this, snapshot, options.idleTimeout());
+        BorrowedReader reader = new BorrowedReader(this, snapshot, options.idleTimeout(), giveBack);
         reader.attach(connection); // before a revocation is possible, which returns the connection to the pool
         borrowed.add(reader);
         if (closed) {
@@ -104,13 +108,31 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
         return reader;
     }
 
-    private void acquire(Duration wait) throws SQLException {
+    /** Takes a permit of each limit and of the pool, and returns what gives them back. */
+    private Runnable acquire(List<ReaderShare.Limit> limits, Duration wait) throws SQLException {
+        long deadline = System.nanoTime() + wait.toNanos();
+        List<Semaphore> taken = new ArrayList<>(limits.size() + 1);
+        Runnable giveBack = () -> taken.forEach(Semaphore::release);
         try {
-            if (!permits.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw SqlExceptions.unavailable("all " + MAX_READERS + " readers were in use for " + wait
+            for (ReaderShare.Limit limit : limits) {
+                taken.add(acquire(limit, deadline, wait));
+            }
+            taken.add(acquire(all, deadline, wait));
+            return giveBack;
+        } catch (SQLException e) {
+            giveBack.run();
+            throw e;
+        }
+    }
+
+    private static Semaphore acquire(ReaderShare.Limit limit, long deadline, Duration wait) throws SQLException {
+        try {
+            if (!limit.permits().tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                throw SqlExceptions.unavailable("all " + limit.name() + " were in use for " + wait
                         + " (DataSourceOptions.waitTimeout) by open results and read-only transactions: close each"
                         + " result, and do not open one while reading another");
             }
+            return limit.permits();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw SqlExceptions.unavailable("interrupted while waiting for a reader");
@@ -165,7 +187,7 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
             log.warn("Failed to return a reader to the pool: {}", e.toString());
             discard(connection);
         } finally {
-            permits.release();
+            reader.giveBack.run();
         }
     }
 

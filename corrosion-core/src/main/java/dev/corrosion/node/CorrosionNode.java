@@ -197,8 +197,11 @@ final class CorrosionNode implements Corrosion {
                         context.database().writerActivity()),
                 context.counters().stalls);
         this.disk = new DiskProbe(context.host(), context.database(), membership::writeSelf);
-        this.dataSources =
-                new DataSources(context.database(), replication.writer()::writeAlone, replication::beforeRead);
+        this.dataSources = new DataSources(
+                context.database(),
+                replication.writer()::writeAlone,
+                replication::beforeRead,
+                replication::isCatalogueWaiting);
         this.parts = new NodeParts(
                 context,
                 membership,

@@ -69,7 +69,7 @@ class JdbcReaderPoolTest {
         };
         JdbcReaderPool readers = new JdbcReaderPool(this::open, timer, new ConcurrentLinkedDeque<>(), lent);
         for (int i = 0; i < 2 * JdbcReaderPool.MAX_READERS; i++) {
-            BorrowedConnection lease = readers.borrow(true, OPTIONS);
+            BorrowedConnection lease = readers.borrow(true, List.of(), OPTIONS);
             assertThatThrownBy(() -> lease.use(Connection::getSchema))
                     .isInstanceOf(SQLTransactionRollbackException.class);
         }
@@ -90,7 +90,7 @@ class JdbcReaderPoolTest {
             }
         };
         readers.complete(new JdbcReaderPool(this::open, timer, idle, new CopyOnWriteArraySet<>()));
-        readers.join().borrow(false, OPTIONS).rollBack();
+        readers.join().borrow(false, List.of(), OPTIONS).rollBack();
         assertThatAllAreClosed();
     }
 }

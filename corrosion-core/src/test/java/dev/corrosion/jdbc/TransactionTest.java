@@ -31,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -279,7 +280,7 @@ class TransactionTest {
         WriteException refusal = new WriteException("this database is an older copy", -1, null);
         try (Database database = Database.open(directory.resolve("x.db"), connection -> {});
                 DataSources refusing = new DataSources(
-                        database, (body, timeout) -> CompletableFuture.failedFuture(refusal), () -> {});
+                        database, (body, timeout) -> CompletableFuture.failedFuture(refusal), () -> {}, () -> false);
                 Connection connection = refusing.create(PATIENT).getConnection()) {
             assertThatThrownBy(() -> execute(connection, "DELETE FROM todo"))
                     .isInstanceOf(SQLException.class)
@@ -504,5 +505,30 @@ class TransactionTest {
             assertThat(failure.get()).isNull();
             assertThat(ids(connection)).hasSize(400);
         }
+    }
+
+    @Test
+    void idleReadersLeaveRoomForOtherQueries() throws SQLException {
+        DataSource source = node.corrosion.dataSource(
+                PATIENT.withIdleTimeout(Duration.ofDays(1)).withWaitTimeout(SHORT));
+        List<Connection> snapshots = new ArrayList<>();
+        for (int i = 0; i <= ReaderShare.MAX_TRANSACTIONS; i++) {
+            Connection connection = source.getConnection();
+            connection.setReadOnly(true);
+            connection.setAutoCommit(false);
+            snapshots.add(connection);
+        }
+        Connection last = snapshots.remove(0);
+        for (Connection connection : snapshots) {
+            ids(connection);
+        }
+        assertThatThrownBy(() -> ids(last)).hasMessageContaining("16 readers for transactions");
+        for (int i = ReaderShare.MAX_TRANSACTIONS; i < ReaderShare.MAX_READERS; i++) {
+            source.getConnection().createStatement().executeQuery("SELECT 1");
+        }
+        assertThatThrownBy(() -> ids(source.getConnection())).hasMessageContaining("20 readers of this data source");
+        assertThat(ids(node.connect())).isEmpty();
+        snapshots.get(0).commit();
+        assertThat(ids(last)).isEmpty();
     }
 }

@@ -4,7 +4,9 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.sql.ServiceCatalogue;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,13 +33,20 @@ final class ClientSessions implements AutoCloseable {
     /** Threads that wait for the writer, so that reads and greetings do not. */
     private final Workers writers = new Workers(MAX_WAITING / 2);
 
+    /** Registrations do not wait behind other transactions. */
+    private final Workers catalogueWriters = new Workers(MAX_WAITING / 2);
+
     private final SessionOperations operations;
     private final Map<UUID, ClientSession> sessions = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     ClientSessions(Corrosion corrosion, ReadAccess reading) {
         this.corrosion = corrosion;
-        this.operations = new SessionOperations(corrosion, reading, workers, writers);
+        this.operations = new SessionOperations(corrosion, reading, workers, this::writersFor);
+    }
+
+    private Workers writersFor(List<Statement> statements) {
+        return ServiceCatalogue.isWrittenBy(statements) ? catalogueWriters : writers;
     }
 
     ClientSession open(Caller caller, ClientSession.Output output) {
@@ -71,8 +80,9 @@ final class ClientSessions implements AutoCloseable {
 
     /** Executes what a client has left unless it has returned by then, and tries again if the database is busy. */
     void executeLeft(UUID client, Duration delay, Statement... statements) {
-        Mono<?> write = Mono.defer(() ->
-                        sessions.containsKey(client) ? Mono.empty() : writers.call(() -> corrosion.write(statements)))
+        Mono<?> write = Mono.defer(() -> sessions.containsKey(client)
+                        ? Mono.empty()
+                        : writersFor(List.of(statements)).call(() -> corrosion.write(statements)))
                 .retryWhen(Retry.backoff(CLEANUP_ATTEMPTS, CLEANUP_DELAY));
         (delay.isZero() ? write : Mono.delay(delay).filter(tick -> !closed).flatMap(tick -> write))
                 .subscribe(done -> {}, e -> log.warn("Failed to clean up after a client that is gone", e));
@@ -82,6 +92,7 @@ final class ClientSessions implements AutoCloseable {
     public void close() {
         closed = true;
         writers.close();
+        catalogueWriters.close();
         workers.close();
     }
 }

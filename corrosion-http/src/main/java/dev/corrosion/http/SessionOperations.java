@@ -9,6 +9,7 @@ import dev.corrosion.http.AccessToken.Scope;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -22,10 +23,11 @@ final class SessionOperations {
     private final Corrosion corrosion;
     private final ReadAccess reading;
     private final Workers workers;
-    private final Workers writers;
+    private final Function<List<Statement>, Workers> writers;
     private final BackupStream backups;
 
-    SessionOperations(Corrosion corrosion, ReadAccess reading, Workers workers, Workers writers) {
+    SessionOperations(
+            Corrosion corrosion, ReadAccess reading, Workers workers, Function<List<Statement>, Workers> writers) {
         this.writers = writers;
         this.corrosion = corrosion;
         this.reading = reading;
@@ -46,7 +48,9 @@ final class SessionOperations {
                     SpooledRows::close);
         } else if (operation instanceof Operation.Write write) {
             return write.wanted() == null
-                    ? writers.call(() -> write(caller, write)).flux()
+                    ? writers.apply(write.statements())
+                            .call(() -> write(caller, write))
+                            .flux()
                     : callForLong(() -> write(caller, write));
         } else if (operation instanceof Operation.Await wait) {
             return callForLong(() -> {

@@ -4,15 +4,18 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.timeout;
 import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
+import dev.corrosion.WriteResult;
 import dev.corrosion.client.protocol.ClientMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.protocol.SessionCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
@@ -56,5 +59,25 @@ class StalledSessionTests {
 
     private static Statement left(int client) {
         return Statement.of("DELETE FROM services WHERE port = " + client);
+    }
+
+    @Test
+    void registrationsDoNotWaitForTheThreadsOfOtherWrites() {
+        Statement bulk = Statement.of("DELETE FROM todo");
+        CompletableFuture<WriteResult> written = new CompletableFuture<>();
+        WriteResult result = mock();
+        when(corrosion.write(bulk)).thenAnswer(call -> written.join());
+        when(corrosion.write(left(2))).thenReturn(result);
+        try (ClientSessions sessions = new ClientSessions(corrosion, mock())) {
+            for (int i = 0; i < Workers.THREADS; i++) {
+                sessions.execute(Caller.TRUSTED, new Operation.Write(List.of(bulk), null))
+                        .subscribe();
+            }
+            sessions.execute(Caller.TRUSTED, new Operation.Write(List.of(left(2)), null))
+                    .blockLast(Duration.ofMillis(PATIENCE_MILLIS));
+            connect(sessions, 1).closed(false);
+            verify(corrosion, timeout(PATIENCE_MILLIS)).write(left(1));
+            written.complete(result);
+        }
     }
 }

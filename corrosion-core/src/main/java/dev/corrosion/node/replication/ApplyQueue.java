@@ -82,6 +82,7 @@ public final class ApplyQueue {
     private final Deque<Catalogue> catalogue = new ArrayDeque<>();
     private final List<CompletableFuture<Void>> heldBack = new ArrayList<>();
     private final AtomicBoolean ticking = new AtomicBoolean();
+    private CompletableFuture<Void> lastOfCatalogue = NOTHING;
     private long waitingBytes;
     private boolean busy;
 
@@ -123,6 +124,7 @@ public final class ApplyQueue {
             long bytes = event instanceof ReceivedVersions received ? bytes(received.message()) : OTHER_MESSAGE_BYTES;
             waiting.add(new Item(event, bytes, settled));
             if (ofCatalogue != null) {
+                lastOfCatalogue = settled;
                 catalogue.add(
                         new Catalogue(settled, ofCatalogue, loop.now() + HoldBackQueue.MAX_CATALOGUE_DELAY.toNanos()));
             }
@@ -172,6 +174,10 @@ public final class ApplyQueue {
     /** Returns whether submitted messages have to wait for {@link Receipt#room}. */
     synchronized boolean isFull() {
         return waitingBytes > MAX_WAITING_BYTES;
+    }
+
+    synchronized boolean isCatalogueWaiting() {
+        return !lastOfCatalogue.isDone();
     }
 
     /** Returns whether more is queued than one batch takes. */

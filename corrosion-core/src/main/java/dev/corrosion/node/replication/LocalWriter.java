@@ -61,6 +61,7 @@ public final class LocalWriter {
     private final GeneratedIds ids = new GeneratedIds();
     private final Runnable beforeWrite;
     private volatile @Nullable String refusal;
+    private volatile CompletableFuture<?> lastOfCatalogue = CompletableFuture.completedFuture(true);
 
     /**
      * @param beforeWrite called before each transaction, to apply received changes first: the writer may have heard of
@@ -90,14 +91,20 @@ public final class LocalWriter {
 
     public CompletableFuture<WriteResult> write(List<Statement> statements) {
         beforeWrite.run();
-        return counted(
-                refusal == null
-                        ? database.write(new Transaction(
-                                        connection -> execute(connection, statements),
-                                        false,
-                                        ServiceCatalogue.isWrittenBy(statements)))
-                                .thenApply(Committed::result)
-                        : refused());
+        if (refusal != null) {
+            return counted(refused());
+        }
+        boolean urgent = ServiceCatalogue.isWrittenBy(statements);
+        CompletableFuture<Committed> written =
+                database.write(new Transaction(connection -> execute(connection, statements), false, urgent));
+        if (urgent) {
+            lastOfCatalogue = written;
+        }
+        return counted(written.thenApply(Committed::result));
+    }
+
+    boolean isCatalogueWaiting() {
+        return !lastOfCatalogue.isDone();
     }
 
     /**

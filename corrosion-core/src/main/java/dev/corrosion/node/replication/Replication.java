@@ -134,6 +134,11 @@ public final class Replication {
         broadcaster.contentReplaced();
     }
 
+    /** Returns whether a local or pushed change of the service catalogue waits for the writer. Any thread. */
+    public boolean isCatalogueWaiting() {
+        return writer.isCatalogueWaiting() || queue.isCatalogueWaiting();
+    }
+
     public Applier applier() {
         return applier;
     }

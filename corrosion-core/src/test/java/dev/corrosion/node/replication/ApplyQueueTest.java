@@ -3,22 +3,30 @@ package dev.corrosion.node.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.VirtualEventLoop;
+import dev.corrosion.protocol.Changes;
 import dev.corrosion.protocol.EmptyVersions;
+import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.store.Database;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Transactions in which received messages are applied. */
 class ApplyQueueTest {
@@ -45,7 +53,11 @@ class ApplyQueueTest {
                 .join();
         Applier applier = new Applier(
                 replica, ledger, counters, new OutdatedListener(() -> {}), received -> true, Clock.systemUTC());
-        queue = new ApplyQueue(database, applier, loop, received -> version(received) == URGENT);
+        queue = new ApplyQueue(
+                database,
+                applier,
+                loop,
+                received -> received.message() instanceof Changes || version(received) == URGENT);
     }
 
     @AfterEach
@@ -94,5 +106,27 @@ class ApplyQueueTest {
         queue.applyGathered().join();
 
         assertThat(gathered).isCompleted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"499, 0", "500, 1"})
+    void catalogueOvertakesABacklogAfterHalfASecond(long waited, long outOfOrder) {
+        CompletableFuture<Boolean> free = new CompletableFuture<>();
+        CompletableFuture<Boolean> blocker = database.writeInternal(connection -> free.join());
+        LongStream.rangeClosed(1, 2500).mapToObj(this::submit).forEach(settled -> assertThat(settled)
+                .isNotDone());
+        Change change =
+                new Change("services", PackedKey.pack(List.of(1L)), Change.SENTINEL, null, 1, 2501, PEER, 1, 0, "0");
+        Changes registration = new Changes(List.of(new VersionPart(PEER, 2501, 0, 0, true, List.of(change))));
+        CompletableFuture<Void> last =
+                queue.submit(new ReceivedVersions(PEER, registration, null)).settled();
+
+        loop.advance(Duration.ofMillis(waited));
+        free.complete(true);
+        blocker.join();
+        last.join();
+
+        assertThat(counters.versionsOutOfOrder.sum()).isEqualTo(outOfOrder);
+        assertThat(counters.versionsApplied.sum()).isOne();
     }
 }

@@ -55,7 +55,7 @@ public record CorrosionPostgresProperties(
      * @param startupTimeout Maximum time for a client to connect and authenticate.
      * @param statementTimeout Maximum duration of a statement. Clients can shorten it by SET statement_timeout.
      * @param idleTimeout Time without a statement after which a transaction that has written is rolled back, since it blocks all other
-     *     writes. A result that the client does not read for this time is closed.
+     *     writes. A sixth of it applies while a change of the service catalogue waits. A result that the client does not read for this time is closed.
      */
     public record Limits(
             @DefaultValue("100") int maxConnections,

@@ -27,6 +27,9 @@ public final class PostgresServer implements AutoCloseable {
     private static final int BACKLOG = 128;
     private static final long RETRY_NANOS = 100_000_000;
 
+    /** The service catalogue waits for this part of the idle timeout: 5 s by default. */
+    private static final int URGENT_DIVISOR = 6;
+
     private final PostgresOptions options;
     private final ServerSocket socket;
     private final Backend backend;
@@ -37,8 +40,9 @@ public final class PostgresServer implements AutoCloseable {
     private PostgresServer(Corrosion corrosion, PostgresOptions options, ServerSocket socket) {
         this.options = options;
         this.socket = socket;
-        DataSource database = corrosion.dataSource(
-                DataSourceOptions.defaults().withIdleTimeout(options.limits().idleTimeout()));
+        DataSource database = corrosion.dataSource(DataSourceOptions.defaults()
+                .withIdleTimeout(options.limits().idleTimeout())
+                .withUrgentIdleTimeout(options.limits().idleTimeout().dividedBy(URGENT_DIVISOR)));
         this.backend =
                 new Backend(corrosion, database, new Catalog(database), new Translators(database), options.limits());
         this.sessions = new Sessions(options.limits().connections());

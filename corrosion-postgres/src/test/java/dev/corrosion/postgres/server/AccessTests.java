@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.AccessToken.Scope;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.assertj.core.api.AbstractThrowableAssert;
@@ -19,6 +21,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.util.PSQLException;
 
 /** Tests access with tokens. */
@@ -138,5 +142,38 @@ class AccessTests {
         assertThatThrownBy(() -> PostgresServer.start(node.corrosion, options))
                 .isInstanceOf(CorrosionException.class)
                 .hasMessageContaining("set corrosion.http.tokens");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "BEGIN",
+                "BEGIN ISOLATION LEVEL REPEATABLE READ",
+                "START TRANSACTION ISOLATION LEVEL SERIALIZABLE, READ WRITE",
+                "BEGIN; SET TRANSACTION ISOLATION LEVEL SERIALIZABLE"
+            })
+    void readerNeverWaitsForTheWriter(String begin) throws SQLException {
+        try (Connection holder = node.corrosion
+                        .dataSource(DataSourceOptions.defaults().withIdleTimeout(Duration.ofDays(1)))
+                        .getConnection();
+                Connection reader = connect("reader")) {
+            holder.setAutoCommit(false);
+            execute(holder, "DELETE FROM todo");
+            execute(reader, begin);
+            execute(reader, "SAVEPOINT s");
+            execute(reader, "SELECT * FROM todo FOR UPDATE");
+            execute(reader, "SAVEPOINT t");
+            for (String refused : List.of(
+                    "DELETE FROM todo",
+                    "WITH x AS (SELECT 1) DELETE FROM todo RETURNING id",
+                    "LOCK TABLE todo",
+                    "BEGIN IMMEDIATE")) {
+                assertThatThrownBy(() -> execute(reader, refused), refused)
+                        .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState())
+                                .isIn("42501", "42601", "0A000"));
+                execute(reader, "ROLLBACK TO t");
+            }
+            execute(reader, "COMMIT");
+        }
     }
 }
