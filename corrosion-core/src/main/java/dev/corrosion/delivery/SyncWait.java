@@ -26,6 +26,9 @@ final class SyncWait {
     private boolean hasMembers;
     private boolean isSynced;
 
+    /** Whether the first data is on its way, so that the wait for it outlasts its timeout. */
+    private boolean expectsData;
+
     /** @param first maximum time after the start */
     SyncWait(DeliveryNode node, Duration first, DeliveryLog log) {
         this.node = node;
@@ -59,6 +62,9 @@ final class SyncWait {
     private boolean hasFirst(NodeStatus status) {
         hasMembers = status.members().stream().anyMatch(Member::isPresent);
         isSynced = hasMembers && status.activity().sync().synced();
+        expectsData = !isSynced
+                && (status.activity().sync().copying()
+                        || (hasMembers && status.unavailable().isPresent()));
         return isSynced;
     }
 
@@ -78,7 +84,7 @@ final class SyncWait {
     }
 
     private void poll(Condition condition, long until, Runnable then) {
-        if (node.nanos() >= until) {
+        if (node.nanos() >= until && !expectsData) {
             then.run();
             return;
         }

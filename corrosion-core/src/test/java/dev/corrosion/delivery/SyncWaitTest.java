@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,7 @@ class SyncWaitTest {
     private final List<Long> begun = new ArrayList<>();
     private List<Member> members = List.of();
     private boolean isSynced;
+    private boolean isCopying;
     private long now;
 
     @BeforeEach
@@ -72,7 +74,7 @@ class SyncWaitTest {
                 List.of(),
                 List.of(),
                 new NodeActivity(
-                        new NodeActivity.Sync(0, 0, none.sync().last(), isSynced),
+                        new NodeActivity.Sync(0, 0, none.sync().last(), isSynced, isCopying, Optional.empty()),
                         none.storage(),
                         List.of(),
                         List.of(),
@@ -141,5 +143,16 @@ class SyncWaitTest {
 
         assertThat(begun).containsExactly(Duration.ofSeconds(30).toNanos());
         assertThat(log()).singleElement().asString().startsWith("INFO Listener mailer has found no other node");
+    }
+
+    @Test
+    void doesNotBeginInTheMiddleOfTheCopy() {
+        isCopying = true;
+        start(Duration.ofSeconds(30));
+        runUntil(Duration.ofMinutes(2));
+        assertThat(begun).isEmpty();
+        isCopying = false;
+        runUntil(Duration.ofMinutes(3));
+        assertThat(begun).hasSize(1);
     }
 }
