@@ -20,6 +20,17 @@ class AgentConfiguration {
         return options -> options.application(AgentApplication.DEFAULT_NAME.equals(name) ? null : name);
     }
 
+    /** Names the node after its host, unless the operator has named the node or the application. */
+    @Bean
+    CorrosionOptionsCustomizer namedAfterHost(Environment environment) {
+        return options -> {
+            if (!environment.containsProperty("corrosion.node.name")
+                    && AgentApplication.DEFAULT_NAME.equals(environment.getProperty("spring.application.name"))) {
+                HostName.find().ifPresent(options::name);
+            }
+        };
+    }
+
     @Bean
     ApiExtension metricsEndpoint(Corrosion corrosion, ObjectProvider<MeterBinder> others) {
         return new MetricsEndpoint(corrosion, others.orderedStream().toList());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.dns.autoconfigure.DnsServerLifecycle;
 import dev.corrosion.http.autoconfigure.HttpServerLifecycle;
@@ -14,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Hashtable;
+import java.util.List;
 import java.util.Map;
 import javax.naming.Context;
 import javax.naming.NameNotFoundException;
@@ -73,7 +75,8 @@ class AgentApplicationTests {
         assertThat(send("GET", "/v1/metrics").body())
                 .contains("corrosion_writes_total", "jvm_memory_used_bytes", "corrosion_commit");
         assertThat(send("POST", "/v1/metrics").statusCode()).isEqualTo(405);
-        assertThat(send("GET", "/v1/catalog/nodes").body()).contains("\"agent\"");
+        assertThat(send("GET", "/v1/catalog/nodes").body())
+                .contains("\"" + HostName.find().orElseThrow() + "\"");
     }
 
     @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // the client that every JDK has; the server is that of this test
@@ -98,11 +101,32 @@ class AgentApplicationTests {
     }
 
     @Test
+    void isNamedAfterItsHostUnlessItHasAName() {
+        assertThat(agent.getBean(Corrosion.class).status().name())
+                .isEqualTo(HostName.find().orElseThrow());
+        assertThat(agent.getBean(CorrosionOptions.class).application()).isNullOrEmpty();
+        assertThat(agent.getEnvironment().getProperty("spring.application.name"))
+                .isEqualTo("agent");
+        for (String property : List.of("corrosion.node.name", "spring.application.name")) {
+            agent.close();
+            agent = AgentApplication.run(
+                    "--" + property + "=edge",
+                    "--corrosion.http.port=0",
+                    "--corrosion.cluster.port=0",
+                    "--corrosion.node.data-directory=" + directory.resolve(property));
+            assertThat(agent.getBean(Corrosion.class).status().name()).isEqualTo("edge");
+        }
+    }
+
+    @Test
     void servesConsole() throws Exception {
         assertThat(send("GET", "/corrosion").statusCode()).isEqualTo(302);
         assertThat(send("GET", "/corrosion/").body()).contains("<title>Corrosion</title>");
         assertThat(send("GET", "/corrosion/api/node").body())
-                .contains("\"name\":\"agent", "\"views\":[\"config\",\"services\"]", "\"readOnly\":\"");
+                .contains(
+                        "\"name\":\"" + HostName.find().orElseThrow(),
+                        "\"views\":[\"config\",\"services\"]",
+                        "\"readOnly\":\"");
         assertThat(send("GET", "/corrosion/api/rows?table=todo").body()).contains("\"columns\":[\"id\",\"title\"]");
         assertThat(send("GET", "/corrosions").statusCode()).isEqualTo(404);
     }
