@@ -3,7 +3,9 @@ package dev.corrosion.cli;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.client.diagnosis.CallReason;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -15,23 +17,26 @@ import picocli.CommandLine.Parameters;
         description = "Lists the registered instances of all services, or of one.",
         footer = {
             "Column 'called': UP is called; SUSPECT and KEPT only if no instance is UP; OUT is not called.",
-            "Column 'reason': status reported by the instance, and failed checks."
+            "Column 'reason': status reported by the instance, and failed checks with their output; else why it is not UP."
         })
 final class ServicesCommand extends ListCommand {
 
     private static final List<String> COLUMNS =
             List.of("service", "instance", "address", "called", "reason", "zone", "version", "tags", "node");
 
-    private static final String QUERY = """
-            SELECT s.service, s.instance_id AS instance, s.host || ':' || s.port AS address, s.standing AS called,
+    private static final String QUERY = String.format(Locale.ROOT, """
+            SELECT s.service, s.instance_id AS instance, s.host || ':' || s.port AS address,
+                iif(s.callable, s.standing, 'OUT') AS called,
                 trim(CASE WHEN s.status = 'UP' THEN '' ELSE s.status || ' ' || s.status_detail END
-                    || coalesce((SELECT ' ' || group_concat(check_id || ' ' || lower(status), ', ') FROM checks c
+                    || coalesce((SELECT ' ' || group_concat(check_id || ' ' || lower(status)
+                        || iif(output = '', '', ': ' || substr(output, 1, 256)), ', ') FROM checks c
                         WHERE c.instance_id = s.instance_id AND c.status <> 'PASSING'), '')) AS reason,
                 s.zone, s.version, (SELECT coalesce(group_concat(value, ','), '') FROM json_each(s.tags)) AS tags,
-                coalesce((SELECT name FROM machines m WHERE m.node_id = s.node_id), s.node_id) AS node
-            FROM service_instances s
+                coalesce((SELECT name FROM machines m WHERE m.node_id = s.node_id), s.node_id) AS node,
+                %s
+            FROM service_instances s LEFT JOIN corrosion_members n ON n.id = s.node_id
             WHERE s.namespace = ?1 AND (?2 IS NULL OR s.service = ?2)
-            ORDER BY s.service, s.standing = 'OUT', s.instance_id""";
+            ORDER BY s.service, s.standing = 'OUT', s.instance_id""", CallReason.COLUMNS);
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "SERVICE", description = "Name of a service.")
     private @Nullable String service;
@@ -46,6 +51,19 @@ final class ServicesCommand extends ListCommand {
 
     @Override
     List<Row> rows(CorrosionClient client) {
-        return client.query(Statement.of(QUERY, namespace, service));
+        return client.query(Statement.of(QUERY, namespace, service)).stream()
+                .map(ServicesCommand::shown)
+                .toList();
+    }
+
+    /** An instance that reports nothing wrong may still not be called, because of its node or its address. */
+    private static Row shown(Row row) {
+        return Row.of(
+                COLUMNS,
+                COLUMNS.stream()
+                        .map(column -> column.equals("reason") && "".equals(row.get(column))
+                                ? CallReason.text(row)
+                                : row.get(column))
+                        .toArray());
     }
 }

@@ -2,6 +2,7 @@ package dev.corrosion.console;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.NodeStatus;
+import dev.corrosion.client.diagnosis.Diagnosis;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
@@ -32,11 +33,12 @@ final class ConsoleData implements ApiExtension {
         Database database = new Database(corrosion);
         Supplier<NodeStatus> status = new Recent<>(Duration.ofSeconds(1), corrosion::status);
         InstanceList instances = new InstanceList(database);
-        ServiceList services = new ServiceList(database, status, instances);
+        ServiceList services = new ServiceList(database, status);
+        Diagnosis diagnosis = Diagnosis.recent(corrosion, Duration.ofSeconds(3), Duration.ofSeconds(Database.SECONDS));
         TableList tables = new TableList(corrosion, database);
         ListenerList listeners = new ListenerList(database, status);
         views = Map.ofEntries(
-                Map.entry("node", new NodeView(status, services)::answer),
+                Map.entry("node", new NodeView(status, services, diagnosis)::answer),
                 Map.entry("members", new MemberList(status)::answer),
                 Map.entry("services", services::answer),
                 Map.entry("instances", instances::answer),

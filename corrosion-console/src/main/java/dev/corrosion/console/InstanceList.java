@@ -1,8 +1,11 @@
 package dev.corrosion.console;
 
+import dev.corrosion.Row;
+import dev.corrosion.client.diagnosis.CallReason;
 import dev.corrosion.http.ApiExtension.Call;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,22 +15,19 @@ import org.jspecify.annotations.Nullable;
 final class InstanceList {
 
     private static final String QUERY = String.format(Locale.ROOT, """
-            SELECT s.instance_id, s.namespace, s.service, s.host, s.port, s.zone, s.version, s.status, s.status_detail,
-                s.callable, s.standing, s.node_started < n.started_at AS outdated, n.state,
+            SELECT s.instance_id, s.namespace, s.service, s.host, s.port, s.zone, s.version,
                 coalesce(n.name, s.node_id) AS node, s.updated_at,
                 substr(s.tags, 1, 2001) AS tags, substr(s.metadata, 1, 2001) AS metadata,
                 (SELECT substr(group_concat(c.check_id || ' is ' || lower(c.status)
                         || iif(c.output = '', '', ': ' || c.output), '; '), 1, 2001)
                     FROM checks c WHERE c.instance_id = s.instance_id) AS checks,
-                (SELECT group_concat(c.check_id || ': ' || coalesce(nullif(substr(c.output, 1, 200), ''),
-                    'critical, without any output so far'), '; ') FROM checks c
-                    WHERE c.instance_id = s.instance_id AND c.status = 'CRITICAL') AS critical
+                %s
             FROM service_instances s LEFT JOIN corrosion_members n ON n.id = s.node_id
             WHERE s.instance_id > ?1 AND (?2 = '' OR s.service = ?2)
                 AND (?3 = '' OR (NOT s.callable OR s.standing = 'OUT'))
                 AND instr(lower(concat_ws(' ', s.instance_id, s.service, s.host || ':' || s.port, s.zone, s.version, n.name)),
                     lower(?4)) > 0
-            ORDER BY s.instance_id LIMIT %d""", Page.SIZE + 1);
+            ORDER BY s.instance_id LIMIT %d""", CallReason.COLUMNS, Page.SIZE + 1);
 
     /** Characters shown of tags, metadata and checks. The query reads one more. */
     private static final int MAX_DETAIL = 2000;
@@ -36,14 +36,6 @@ final class InstanceList {
 
     InstanceList(Database database) {
         this.database = database;
-    }
-
-    /** Returns why the first instance of a service that is out is not called. */
-    String reason(String service) {
-        return database.query(QUERY, InstanceList::view, "", service, "out", "").stream()
-                .map(instance -> String.valueOf(instance.get("reason")))
-                .findFirst()
-                .orElse("It has no instance any more");
     }
 
     /** Parameters: {@code after} an ID, {@code service}, {@code only=out}, {@code text}. */
@@ -73,7 +65,7 @@ final class InstanceList {
                 .with("version", row.getString("version"))
                 .with("node", row.getString("node"))
                 .with("standing", callable ? row.getString("standing") : "OUT")
-                .with("reason", reason(row, callable))
+                .with("reason", CallReason.text(copy(row)))
                 .with("tags", detail(row.getString("tags")))
                 .with("metadata", detail(row.getString("metadata")))
                 .with("checks", detail(row.getString("checks")))
@@ -88,15 +80,13 @@ final class InstanceList {
         return text.codePointCount(0, text.length()) > MAX_DETAIL ? text + "..." : text;
     }
 
-    private static String reason(ResultSet row, boolean callable) throws SQLException {
-        return new CallReason(
-                        row.getString("standing"),
-                        callable,
-                        row.getString("status"),
-                        row.getString("status_detail"),
-                        row.getString("critical"),
-                        row.getString("state"),
-                        row.getBoolean("outdated"))
-                .text();
+    private static Row copy(ResultSet row) throws SQLException {
+        List<String> columns = new ArrayList<>();
+        Object[] values = new Object[row.getMetaData().getColumnCount()];
+        for (int i = 0; i < values.length; i++) {
+            columns.add(row.getMetaData().getColumnLabel(i + 1));
+            values[i] = row.getObject(i + 1);
+        }
+        return Row.of(columns, values);
     }
 }

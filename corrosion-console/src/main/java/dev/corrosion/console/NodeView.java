@@ -3,6 +3,7 @@ package dev.corrosion.console;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
+import dev.corrosion.client.diagnosis.Diagnosis;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
@@ -19,10 +20,12 @@ final class NodeView {
 
     private final Supplier<NodeStatus> source;
     private final ServiceList services;
+    private final Diagnosis diagnosis;
 
-    NodeView(Supplier<NodeStatus> source, ServiceList services) {
+    NodeView(Supplier<NodeStatus> source, ServiceList services, Diagnosis diagnosis) {
         this.source = source;
         this.services = services;
+        this.diagnosis = diagnosis;
     }
 
     Fields answer(Call call) {
@@ -56,7 +59,9 @@ final class NodeView {
                                         && status.unavailable().isEmpty()))
                 .with("lastSync", activity.sync().last().map(Object::toString).orElse(null))
                 .with("subscriptions", status.subscriptions().size())
-                .with("attention", Attention.of(status, services))
+                .with(
+                        "attention",
+                        diagnosis.findings(status).stream().map(Attention::item).toList())
                 .with("queues", queues(activity))
                 .with("latencies", latencies(activity))
                 .with("views", views(status))

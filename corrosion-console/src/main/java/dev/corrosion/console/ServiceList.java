@@ -37,13 +37,11 @@ final class ServiceList {
 
     private final Supplier<List<Service>> recent;
     private final Supplier<NodeStatus> status;
-    private final InstanceList instances;
     private final Database database;
 
-    ServiceList(Database database, Supplier<NodeStatus> status, InstanceList instances) {
+    ServiceList(Database database, Supplier<NodeStatus> status) {
         this.status = status;
         this.database = database;
-        this.instances = instances;
         this.recent = new Recent<>(Duration.ofSeconds(3), () -> database.query(QUERY, ServiceList::service));
     }
 
@@ -67,17 +65,6 @@ final class ServiceList {
     /** Returns all services, or none if the application has no service discovery. */
     List<Service> all() {
         return isAvailable() ? recent.get() : List.of();
-    }
-
-    /** Returns the services that nobody can call. */
-    List<Service> uncallable() {
-        return all().stream().filter(service -> service.called() == 0).toList();
-    }
-
-    /** Returns why the first of its instances is not called, and how many others there are. */
-    String reason(Service service) {
-        String first = instances.reason(service.name());
-        return first + (service.instances() > 1 ? " (" + service.instances() + " instances)" : "") + ".";
     }
 
     Fields answer(Call call) {

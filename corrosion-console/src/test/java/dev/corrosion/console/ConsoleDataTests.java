@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.client.diagnosis.CallReason;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
@@ -217,7 +219,16 @@ class ConsoleDataTests {
             String node,
             boolean outdated,
             String expected) {
-        assertThat(new CallReason(standing, callable, status, detail, critical, node, outdated).text())
-                .isEqualTo(expected);
+        Row instance = Row.of(
+                List.of("standing", "callable", "status", "detail", "critical", "state", "outdated", "source"),
+                standing,
+                callable ? 1L : 0L,
+                status,
+                detail,
+                critical,
+                node,
+                outdated ? 1L : 0L,
+                "");
+        assertThat(CallReason.text(instance)).isEqualTo(expected);
     }
 }

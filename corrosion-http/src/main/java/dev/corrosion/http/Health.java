@@ -4,11 +4,13 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
+import dev.corrosion.client.diagnosis.Diagnosis;
+import dev.corrosion.client.diagnosis.Finding;
 import dev.corrosion.http.AccessToken.Scope;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * {@code GET /v1/health}: reports whether the node works and has its data, and whether its replication backlog is below the thresholds of the
@@ -26,10 +28,12 @@ final class Health implements Endpoint {
 
     private final Corrosion corrosion;
     private final Workers workers;
+    private final Diagnosis diagnosis;
 
     Health(Corrosion corrosion, Workers workers) {
         this.corrosion = corrosion;
         this.workers = workers;
+        this.diagnosis = Diagnosis.forHealth(corrosion);
     }
 
     /**
@@ -68,14 +72,19 @@ final class Health implements Endpoint {
     public Mono<ApiResponse> handle(ApiRequest request, Caller caller) {
         caller.require(Scope.READ);
         Thresholds thresholds = Thresholds.of(request);
-        return workers.call(() -> answer(corrosion.status(), thresholds));
+        return workers.call(() -> answer(corrosion.status(), thresholds, caller));
     }
 
-    private static ApiResponse answer(NodeStatus status, Thresholds allowed) {
-        String problems = Stream.concat(status.problems().stream(), status.unavailable().stream())
-                .collect(Collectors.joining("; "));
+    private ApiResponse answer(NodeStatus status, Thresholds allowed, Caller caller) {
+        List<Finding> findings = caller.isLimited()
+                ? List.of(Finding.incomplete("token " + caller.name() + " is restricted to some tables"))
+                : diagnosis.findings(status);
+        String problems = String.join("; ", Diagnosis.problems(status));
         if (!problems.isEmpty()) {
-            return Responses.json(allowed.failureStatus(), json -> json.writeStringProperty("error", problems));
+            return Responses.json(allowed.failureStatus(), json -> {
+                json.writeStringProperty("error", problems);
+                write(json, findings);
+            });
         }
         long gaps = status.missingVersions();
         long queued = status.activity().queues().stream()
@@ -94,6 +103,19 @@ final class Health implements Endpoint {
             json.writeNumberProperty("p99_lag", lag);
             json.writeNumberProperty("queue_size", queued);
             json.writeEndObject();
+            write(json, findings);
         });
+    }
+
+    private static void write(JsonGenerator json, List<Finding> findings) {
+        if (!findings.isEmpty()) {
+            json.writeArrayPropertyStart("diagnosis");
+            for (Finding finding : findings) {
+                json.writeStartObject();
+                finding.details().forEach(json::writeStringProperty);
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        }
     }
 }

@@ -5,6 +5,8 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeActivity.Part;
 import dev.corrosion.NodeStatus;
+import dev.corrosion.client.diagnosis.Diagnosis;
+import dev.corrosion.client.diagnosis.Finding;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +23,12 @@ import org.springframework.context.Lifecycle;
 public final class CorrosionHealthIndicator extends AbstractHealthIndicator {
 
     private final Corrosion corrosion;
+    private final Diagnosis diagnosis;
 
     public CorrosionHealthIndicator(Corrosion corrosion) {
         super("Failed to read the state of the Corrosion node");
         this.corrosion = corrosion;
+        this.diagnosis = Diagnosis.forHealth(corrosion);
     }
 
     @Override
@@ -44,6 +48,9 @@ public final class CorrosionHealthIndicator extends AbstractHealthIndicator {
         builder.withDetail("stalls", status.activity().stalls());
         builder.withDetail("problems", status.problems());
         builder.withDetail("warnings", status.warnings());
+        builder.withDetail(
+                "diagnosis",
+                diagnosis.findings(status).stream().map(Finding::details).toList());
     }
 
     private static Map<String, Object> part(NodeStatus status, Part part) {

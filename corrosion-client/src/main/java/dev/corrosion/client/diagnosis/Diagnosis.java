@@ -1,0 +1,103 @@
+package dev.corrosion.client.diagnosis;
+
+import dev.corrosion.Corrosion;
+import dev.corrosion.Member;
+import dev.corrosion.NodeStatus;
+import dev.corrosion.client.diagnosis.Finding.Subject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** What is wrong with a node and with what it sees of its cluster, problems first. Only reads. Thread-safe. */
+public final class Diagnosis {
+
+    /** Maximum number of services, and of members, that are named. */
+    static final int MAX_NAMES = 10;
+
+    /** Well below the second after which probes usually give up. */
+    private static final Duration HEALTH_PATIENCE = Duration.ofMillis(200);
+
+    private final Supplier<List<Finding>> services;
+
+    private Diagnosis(Supplier<List<Finding>> services) {
+        this.services = services;
+    }
+
+    /** Returns a diagnosis that reads the catalogue each time. */
+    public static Diagnosis current(Corrosion corrosion) {
+        return new Diagnosis(new ServiceFindings(corrosion));
+    }
+
+    /** Returns a diagnosis that reads the catalogue once in {@code interval} at most, and waits for it for {@code patience}. */
+    public static Diagnosis recent(Corrosion corrosion, Duration interval, Duration patience) {
+        return new Diagnosis(new RecentFindings(new ServiceFindings(corrosion), interval, patience, System::nanoTime));
+    }
+
+    /** Returns a diagnosis that a large catalogue or busy readers do not delay. */
+    public static Diagnosis forHealth(Corrosion corrosion) {
+        return recent(corrosion, Duration.ofSeconds(5), HEALTH_PATIENCE);
+    }
+
+    /** Returns the findings of an agent, which may not answer and which many applications ask. */
+    public static Supplier<List<Finding>> forHealthOfAgent(Corrosion client) {
+        return new RecentFindings(
+                () -> current(client).findings(client.status()),
+                Duration.ofSeconds(30),
+                HEALTH_PATIENCE,
+                System::nanoTime);
+    }
+
+    /** Returns why the node itself does not serve its clients; empty if it does. */
+    public static List<String> problems(NodeStatus status) {
+        List<String> problems = new ArrayList<>(status.problems());
+        status.unavailable().ifPresent(problems::add);
+        return problems;
+    }
+
+    /** Returns no findings if all is well. A node that lacks the data of its cluster says nothing about services. */
+    public List<Finding> findings(NodeStatus status) {
+        List<Finding> all = new ArrayList<>();
+        List<String> problems = problems(status);
+        problems.forEach(text -> all.add(new Finding(Subject.NODE, true, text, null)));
+        status.warnings().stream()
+                .filter(text -> !problems.contains(text))
+                .forEach(text -> all.add(Finding.warning(Subject.NODE, text)));
+        membersDown(status).ifPresent(all::add);
+        if (status.unavailable().isEmpty()) {
+            if (status.missingVersions() > 0) {
+                all.add(Finding.warning(
+                        Subject.NODE, "The node has not received all changes yet, so its answers may be out of date."));
+            }
+            if (status.tables().contains("services")) {
+                all.addAll(services.get());
+            }
+        }
+        all.sort(Comparator.comparing(finding -> !finding.problem()));
+        return all;
+    }
+
+    private static Optional<Finding> membersDown(NodeStatus status) {
+        List<String> down = status.members().stream()
+                .filter(member -> member.state() == Member.State.DOWN)
+                .map(member -> member.name() + " (" + member.address().getHostString() + ", port "
+                        + member.address().getPort() + ")")
+                .sorted()
+                .toList();
+        if (down.isEmpty()) {
+            return Optional.empty();
+        }
+        String names = down.stream().limit(MAX_NAMES).collect(Collectors.joining(", "))
+                + (down.size() > MAX_NAMES ? " and others" : "");
+        return Optional.of(Finding.warning(
+                Subject.MEMBERS,
+                (down.size() == 1
+                                ? "Node " + names + " does not answer"
+                                : down.size() + " nodes do not answer: " + names)
+                        + ". Look at the process and its log, and at the network in between."
+                        + " A node that was removed on purpose disappears from the list by itself."));
+    }
+}
