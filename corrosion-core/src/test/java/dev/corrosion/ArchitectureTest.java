@@ -50,7 +50,7 @@ class ArchitectureTest {
             .definedBy("dev.corrosion.tls")
             .layer("delivery")
             .definedBy("dev.corrosion.delivery")
-            .whereLayer("delivery")
+            .layer("memory").definedBy("dev.corrosion.memory").whereLayer("memory").mayOnlyAccessLayers("api").whereLayer("delivery")
             .mayOnlyAccessLayers("api")
             .whereLayer("delivery")
             .mayNotBeAccessedByAnyLayer()

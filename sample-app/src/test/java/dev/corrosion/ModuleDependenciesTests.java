@@ -39,7 +39,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.delivery")),
             Map.entry(
                     "http",
-                    Set.of(
+                    Set.of("dev.corrosion.memory",
                             "dev.corrosion.client.protocol",
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.autoconfigure",
@@ -65,7 +65,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.spring")),
             Map.entry(
                     "postgres",
-                    Set.of(
+                    Set.of("dev.corrosion.memory",
                             "dev.corrosion.http",
                             "dev.corrosion.http.autoconfigure",
                             "dev.corrosion.spring.autoconfigure",
@@ -77,7 +77,7 @@ class ModuleDependenciesTests {
                     Set.of("dev.corrosion.discovery", "dev.corrosion.discovery.autoconfigure", "dev.corrosion.spring")),
             Map.entry(
                     "agent",
-                    Set.of(
+                    Set.of("dev.corrosion.memory",
                             "dev.corrosion.spring.actuate",
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.http",

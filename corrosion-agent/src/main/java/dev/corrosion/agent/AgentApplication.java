@@ -9,6 +9,7 @@ import dev.corrosion.discovery.autoconfigure.CorrosionRegistrationAutoConfigurat
 import dev.corrosion.discovery.autoconfigure.PrometheusTargetsAutoConfiguration;
 import dev.corrosion.dns.autoconfigure.CorrosionDnsAutoConfiguration;
 import dev.corrosion.http.autoconfigure.CorrosionHttpAutoConfiguration;
+import dev.corrosion.memory.Heap;
 import dev.corrosion.postgres.autoconfigure.CorrosionPostgresAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import java.util.Arrays;
@@ -74,6 +75,7 @@ public class AgentApplication {
     private static final String NO_CLIENT = "--corrosion.agent=";
 
     public static void main(String[] arguments) {
+        Heap.guard(System::nanoTime);
         run(arguments);
     }
 

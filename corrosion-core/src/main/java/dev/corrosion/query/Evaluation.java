@@ -34,7 +34,7 @@ public final class Evaluation {
     private final RowIds ids = new RowIds();
     private QueryAnalysis analysis;
     private Plan plan;
-    private long bytes;
+    private volatile long bytes;
     private @Nullable KeptResult result;
     private @Nullable Listener listener;
 
@@ -68,7 +68,11 @@ public final class Evaluation {
      */
     public List<ResultRow> start(Connection snapshot) throws SQLException {
         analyzeFirst(snapshot);
-        counted(follow(snapshot, null));
+        try {
+            counted(follow(snapshot, null));
+        } finally {
+            run.meter().close();
+        }
         return rows();
     }
 
@@ -83,6 +87,14 @@ public final class Evaluation {
      * @throws CorrosionException if the result has too many rows
      */
     public List<ResultChange> resume(Connection snapshot, List<ResultRow> told, long lastId) throws SQLException {
+        try {
+            return resumed(snapshot, told, lastId);
+        } finally {
+            run.meter().close();
+        }
+    }
+
+    private List<ResultChange> resumed(Connection snapshot, List<ResultRow> told, long lastId) throws SQLException {
         analyzeFirst(snapshot);
         ids.restore(lastId);
         RerunResult now = new RerunResult(analysis.rerun(), analysis.readSet(), run, ids);
@@ -92,7 +104,9 @@ public final class Evaluation {
         if (!(plan instanceof RerunPlan)) {
             changes.addAll(follow(snapshot, null)); // the same rows, maintained by another plan
         }
-        told.forEach(row -> bytes += QueryRun.ROW_OVERHEAD + ResultBytes.of(row.row()));
+        bytes = told.stream()
+                .mapToLong(row -> QueryRun.ROW_OVERHEAD + ResultBytes.of(row.row()))
+                .sum();
         return counted(changes);
     }
 
@@ -116,18 +130,24 @@ public final class Evaluation {
      */
     public List<ResultChange> update(Connection snapshot, ChangedRows changed) throws SQLException {
         run.requireFits(bytes);
-        return counted(changes(snapshot, changed));
+        try {
+            return counted(changes(snapshot, changed));
+        } finally {
+            run.meter().close();
+        }
     }
 
     /** Adds changes to the size of the result, which can outgrow its limit in small steps. */
     private List<ResultChange> counted(List<ResultChange> changes) {
+        long sum = bytes;
         for (ResultChange change : changes) {
             long size = QueryRun.ROW_OVERHEAD + ResultBytes.of(change.row());
-            bytes += change.type() == SubscriptionEvent.Type.DELETE ? -size : size;
+            sum += change.type() == SubscriptionEvent.Type.DELETE ? -size : size;
             if (change.old() != null) {
-                bytes -= QueryRun.ROW_OVERHEAD + ResultBytes.of(change.old());
+                sum -= QueryRun.ROW_OVERHEAD + ResultBytes.of(change.old());
             }
         }
+        bytes = sum;
         run.requireFits(bytes);
         return changes;
     }
@@ -153,6 +173,11 @@ public final class Evaluation {
     /** Returns the rows in the order of the query, if it has one. */
     public List<ResultRow> rows() {
         return started().rows();
+    }
+
+    /** Returns the approximate size of the result. Any thread. */
+    public long bytes() {
+        return bytes;
     }
 
     /** Returns the number of rows. */
@@ -239,6 +264,7 @@ public final class Evaluation {
 
     private List<ResultChange> replace(Connection snapshot, KeptResult next, @Nullable Cause cause)
             throws SQLException {
+        run.meter().close();
         if (result != null) {
             ids.reuse(result.rows());
         }

@@ -2,6 +2,7 @@ package dev.corrosion.query;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;
 import dev.corrosion.store.ResultBytes;
@@ -60,6 +61,9 @@ public final class QueryEngine {
             }
         }
         QueryAnalysis made = analyze(connection, schema, query);
+        if (query.sql().length() > PreparedStatements.MAX_KEPT_LENGTH) {
+            return made;
+        }
         synchronized (this) {
             analyses.put(query.sql(), made);
             if (analyses.size() > MAX_ANALYSES) {
@@ -83,7 +87,8 @@ public final class QueryEngine {
                     "a parameter is 'now' and the query calls a function of time, so its result may"
                             + " change without any row having changed; give the time itself");
         }
-        return new Evaluation(this, query, analysis, new QueryRun(statements, values, maxRows, maxBytes));
+        return new Evaluation(
+                this, query, analysis, new QueryRun(statements, values, maxRows, maxBytes, new HeapMeter()));
     }
 
     /** Returns the prepared statements of a connection, for other reads on it. */

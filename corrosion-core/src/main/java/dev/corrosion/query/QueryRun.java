@@ -1,5 +1,8 @@
 package dev.corrosion.query;
 
+import dev.corrosion.memory.Heap;
+import dev.corrosion.memory.HeapFullException;
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.ResultBytes;
 import java.sql.Connection;
@@ -17,11 +20,16 @@ import org.jspecify.annotations.Nullable;
  * @param parameters parameters of the query as SQLite stores them
  * @param maxRows maximum number of rows per statement
  * @param maxBytes maximum size of the rows of a statement, and of the result
+ * @param meter follows all statements of one update
  */
-record QueryRun(StatementCache statements, List<@Nullable Object> parameters, int maxRows, long maxBytes) {
+record QueryRun(
+        StatementCache statements, List<@Nullable Object> parameters, int maxRows, long maxBytes, HeapMeter meter) {
 
     /** Approximate heap for the id, key and index entries of a maintained row. */
     static final int ROW_OVERHEAD = 200;
+
+    /** Copies of one row that exist while it is written to the journal. */
+    private static final int COPIES = 3;
 
     /**
      * Executes a statement.
@@ -42,15 +50,23 @@ record QueryRun(StatementCache statements, List<@Nullable Object> parameters, in
                 if (++count > maxRows) {
                     throw tooMany();
                 }
+                long before = bytes;
                 bytes += ROW_OVERHEAD;
+                meter.allocated(ROW_OVERHEAD);
+                meter.reserve(ROW_OVERHEAD);
                 @Nullable Object[] values = new @Nullable Object[width];
                 for (int i = 0; i < width; i++) {
-                    values[i] = SqlValues.read(rows, i + 1);
-                    bytes += ResultBytes.ofValue(values[i]);
+                    values[i] = SqlValues.read(rows, i + 1, meter);
+                    bytes += HeapMeter.sizeOf(values[i]);
                     requireFits(bytes);
                 }
+                Heap.require(COPIES * (bytes - before));
                 consumer.accept(values);
             }
+        } catch (HeapFullException e) {
+            meter.close();
+            // Another plan may need less.
+            throw e.isTemporary() ? e : new CannotFollow(String.valueOf(e.getMessage()));
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.corrosion.sql;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.SqlToken.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,9 @@ public final class SqlTokenizer {
     /** Low quotes, Greek question mark, and full-width parentheses, comma and semicolon. */
     private static final String CONFUSABLES = "\u201A\u201E\u037E\uFF08\uFF09\uFF0C\uFF1B";
 
+    private static final int TOKEN_BYTES = 80;
+
+    private final HeapMeter meter = new HeapMeter();
     private final String sql;
     private final boolean strict;
     private final List<SqlToken> tokens = new ArrayList<>();
@@ -111,6 +115,9 @@ public final class SqlTokenizer {
     }
 
     private void add(Kind kind, int end) {
+        if (strict) {
+            meter.allocated((long) TOKEN_BYTES + end - at);
+        }
         tokens.add(new SqlToken(kind, sql.substring(at, end), at));
         at = end;
     }

@@ -1,6 +1,7 @@
 package dev.corrosion.sql;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.memory.HeapMeter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -217,7 +218,15 @@ public final class SqlValues {
      * @return {@code null}, {@link Long}, {@link Double}, {@link String} or {@code byte[]}
      */
     public static @Nullable Object read(ResultSet rows, int column) throws SQLException {
-        Object value = rows.getObject(column);
+        return widened(rows.getObject(column));
+    }
+
+    /** Reads a value whose size a user determines. */
+    public static @Nullable Object read(ResultSet rows, int column, HeapMeter meter) throws SQLException {
+        return widened(meter.read(rows, column));
+    }
+
+    private static @Nullable Object widened(@Nullable Object value) {
         return value instanceof Integer small ? (Object) small.longValue() : value;
     }
 }

@@ -2,6 +2,7 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Synchronous;
+import dev.corrosion.memory.Heap;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -75,6 +76,11 @@ final class ConnectionFactory {
         config.resetOpenMode(SQLiteOpenMode.CREATE); // do not replace a missing file by an empty one
         Connection connection = openAndRead(file, config);
         try {
+            // Sorting needs a stored value twice in one record.
+            ((SQLiteConnection) connection)
+                    .setLimit(
+                            SQLiteLimits.SQLITE_LIMIT_LENGTH,
+                            Math.max(2 * Database.MAX_ROW_BYTES, Heap.maxValueBytes()));
             run(connection, "PRAGMA query_only = ON");
             return connection;
         } catch (SQLException e) {

@@ -16,6 +16,9 @@ public final class PreparedStatements implements AutoCloseable {
     /** Default capacity. */
     public static final int CAPACITY = 256;
 
+    /** Length of SQL beyond which a statement of a user is not worth its memory in a cache. */
+    public static final int MAX_KEPT_LENGTH = 16 << 10;
+
     private final Connection connection;
     private final int capacity;
     private final LinkedHashMap<String, PreparedStatement> statements = new LinkedHashMap<>(64, 0.75f, true);
@@ -57,6 +60,20 @@ public final class PreparedStatements implements AutoCloseable {
             eldest.getValue().close();
         }
         return made;
+    }
+
+    /** Returns a statement that the caller closes. */
+    PreparedStatement prepareOnce(String sql) throws SQLException {
+        return connection.prepareStatement(sql);
+    }
+
+    /** Frees the parameters of the last use, which may be large. */
+    void forgetParameters(String sql, PreparedStatement statement) throws SQLException {
+        if (isUsable(statement)) {
+            statement.clearParameters();
+        } else {
+            statements.remove(sql);
+        }
     }
 
     /** Closes all statements; the next use prepares them again. */

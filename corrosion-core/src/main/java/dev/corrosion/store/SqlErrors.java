@@ -105,7 +105,7 @@ public final class SqlErrors {
                     case TOO_BIG ->
                         ". A row of a replicated table, with its key, is limited to " + Database.MAX_VALUE_BYTES
                                 + " bytes, since it must fit into one message: store large values elsewhere, or"
-                                + " split them";
+                                + " split them. The limit for a value that a query computes grows with the heap (-Xmx)";
                     default -> "";
                 };
         return reason(e) + advice;

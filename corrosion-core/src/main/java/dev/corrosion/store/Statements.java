@@ -3,6 +3,7 @@ package dev.corrosion.store;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.ParsedStatement;
 import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;
@@ -57,7 +58,17 @@ public final class Statements {
             throws SQLException {
         ParsedStatement parsed = ParsedStatement.parse(statement).withUuidForms();
         parsed.requireWrite();
-        return execute(statements.get(parsed.sql()), parsed, maxReturned);
+        if (parsed.sql().length() > PreparedStatements.MAX_KEPT_LENGTH) {
+            try (PreparedStatement once = statements.prepareOnce(parsed.sql())) {
+                return execute(once, parsed, maxReturned);
+            }
+        }
+        PreparedStatement kept = statements.get(parsed.sql());
+        try {
+            return execute(kept, parsed, maxReturned);
+        } finally {
+            statements.forgetParameters(parsed.sql(), kept);
+        }
     }
 
     private static Executed execute(PreparedStatement prepared, ParsedStatement parsed, int maxReturned)
@@ -133,11 +144,14 @@ public final class Statements {
 
     private static Consumer<Row> addTo(List<Row> result, int maxRows, Supplier<String> tooMany) {
         long[] bytes = {0};
+        HeapMeter meter = new HeapMeter();
         return row -> {
             if (result.size() == maxRows) {
                 throw new CorrosionException(tooMany.get());
             }
-            bytes[0] += ResultBytes.of(row);
+            long size = ResultBytes.of(row);
+            meter.allocated(size);
+            bytes[0] += size;
             if (bytes[0] > ResultBytes.MAX) {
                 throw new CorrosionException(ResultBytes.tooLarge(ResultBytes.MAX));
             }
@@ -153,9 +167,10 @@ public final class Statements {
         }
         columns = List.copyOf(columns);
         while (rows.next()) {
+            HeapMeter meter = new HeapMeter();
             @Nullable Object[] values = new @Nullable Object[columns.size()];
             for (int i = 0; i < values.length; i++) {
-                values[i] = SqlValues.read(rows, i + 1);
+                values[i] = SqlValues.read(rows, i + 1, meter);
             }
             action.accept(Row.of(columns, values));
         }

@@ -3,6 +3,7 @@ package dev.corrosion.subscription;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent.RowChange;
+import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.query.ResultRow;
 import dev.corrosion.subscription.journal.Journal;
 import dev.corrosion.subscription.journal.JournalTables;
@@ -65,7 +66,14 @@ final class DurableDelivery implements Delivery {
 
             @Override
             public void write(JournalTables tables) throws SQLException {
-                Stored known = tables.load(identity.bytes(), columns);
+                Stored known;
+                try {
+                    known = tables.load(identity.bytes(), columns);
+                } catch (HeapFullException e) {
+                    failure = e; // not thrown, since other queries share the transaction
+                    onFailure.accept(e);
+                    return;
+                }
                 if (known != null) {
                     use(known.number());
                     whole = true;
@@ -75,7 +83,9 @@ final class DurableDelivery implements Delivery {
 
             @Override
             public void written() {
-                opened.accept(stored);
+                if (failure == null) {
+                    opened.accept(stored);
+                }
             }
         });
     }

@@ -13,6 +13,7 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.memory.Heap;
 import dev.corrosion.query.Evaluation;
 import dev.corrosion.query.QueryAnalysis;
 import dev.corrosion.query.QueryEngine;
@@ -68,6 +69,12 @@ public final class Subscriptions implements AutoCloseable {
 
     private static final int PREFETCH = 64;
 
+    /** Size from which a result without subscribers is given up when the heap is full. */
+    private static final int LARGE_BYTES = 256 << 10;
+
+    /** Room that a new subscriber needs for its buffers. */
+    private static final int SUBSCRIBER_BYTES = 256 << 10;
+
     private final Engine engine;
     private final ChangeFeed feed;
     private final TableUpdates updates = new TableUpdates();
@@ -85,6 +92,7 @@ public final class Subscriptions implements AutoCloseable {
     private final Sinks.Empty<Void> closing = Sinks.empty();
 
     private volatile boolean closed;
+    private volatile long refusals;
 
     /**
      * Services of the node.
@@ -298,6 +306,8 @@ public final class Subscriptions implements AutoCloseable {
             if (all.size() >= limits.subscribers()) {
                 throw new OverloadedException("there are already " + limits.subscribers() + " subscribers");
             }
+            makeRoom();
+            Heap.require(SUBSCRIBER_BYTES);
             SharedQuery query = enter(Statements.requireQuery(statement), options);
             return Flux.<E>create(sink -> register(query, sink, making), FluxSink.OverflowStrategy.ERROR);
         });
@@ -374,6 +384,7 @@ public final class Subscriptions implements AutoCloseable {
         sink.onDispose(() -> {
             all.remove(subscriber);
             query.leave(subscriber, engine.clock().getAsLong());
+            makeRoom();
         });
         following.join(query, subscriber);
         if (closed) {
@@ -381,10 +392,22 @@ public final class Subscriptions implements AutoCloseable {
         }
     }
 
+    /** Ends large queries without subscribers, if a request has been refused for lack of memory since the last call. */
+    private void makeRoom() {
+        long now = Heap.refusals();
+        if (now != refusals && !closed) {
+            refusals = now;
+            queries.values().stream()
+                    .filter(query -> query.evaluation().bytes() >= LARGE_BYTES)
+                    .forEach(query -> end(query, engine.clock().getAsLong()));
+        }
+    }
+
     private void clean() {
         engine.timer().accept(CLEANING, () -> {
             if (!closed) {
                 long now = engine.clock().getAsLong();
+                makeRoom();
                 following.forgetOld();
                 journals.forgetOld();
                 List<SharedQuery> idle = queries.values().stream()

@@ -6,11 +6,14 @@ import dev.corrosion.client.protocol.ClientMessage;
 import dev.corrosion.client.protocol.Failure;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.protocol.SessionCodec;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,8 @@ public final class ClientSession {
 
     /** Maximum number of keys and of statements that a client may leave. */
     static final int MAX_LEFT_STATEMENTS = 256;
+
+    private static final Pattern CALL_ID = Pattern.compile("\\{\"type\":\"Call\",\"id\":(\\d+),");
 
     /** Connection to the client. */
     public interface Output {
@@ -84,6 +89,21 @@ public final class ClientSession {
         } else if (message instanceof ClientMessage.Ping) {
             send(new AgentMessage.Pong());
         }
+    }
+
+    /**
+     * Fails a call that cannot be decoded as a whole.
+     *
+     * @param head start of the message
+     * @param reason thrown if that start has no id
+     */
+    public void refuse(byte[] head, RuntimeException reason) {
+        stalls.heard();
+        Matcher id = CALL_ID.matcher(new String(head, StandardCharsets.US_ASCII));
+        if (!id.lookingAt()) {
+            throw reason;
+        }
+        fail(Long.parseLong(id.group(1)), String.valueOf(reason.getMessage()));
     }
 
     private void call(ClientMessage.Call call) {

@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.client.protocol.SessionCodec;
+import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.store.OverloadedException;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +50,7 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
     private final Corrosion corrosion;
     private final Authorization authenticator;
     private final Workers workers;
+    private final Workers resultWorkers;
     private final Map<String, Route> routes;
     private final List<ApiExtension> extensions;
     private final List<ApiMount> mounts;
@@ -88,6 +90,7 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
         limits = options.limits();
         authenticator = new Authorization(options.tokens());
         workers = new Workers(limits.requests());
+        resultWorkers = new Workers(limits.requests());
         requests = new Gate(limits.requests(), "max concurrency limit reached");
         extensionWorkers = new Workers(limits.requests());
         extensionRequests = new Gate(limits.requests(), "max concurrency limit reached");
@@ -105,7 +108,10 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
                 ROOT + "transactions",
                 new Route("POST", writes, new Transactions(corrosion, writeWorkers, limits)::handle),
                 ROOT + "queries",
-                new Route("POST", requests, new Queries(corrosion, database, authorizer, workers, limits)::handle),
+                new Route(
+                        "POST",
+                        requests,
+                        new Queries(corrosion, database, authorizer, workers, resultWorkers, limits)::handle),
                 SUBSCRIPTIONS,
                 new Route("POST", requests, subscriptions::subscribe),
                 ROOT + "health",
@@ -235,7 +241,10 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
                     ? ApiException.overloaded(reason)
                     : new ApiException(body.status(), reason, e);
         }
-        if (e instanceof OverloadedException) {
+        if (e instanceof HeapFullException full && !full.isTemporary()) {
+            return ApiException.badRequest(String.valueOf(e.getMessage()));
+        }
+        if (e instanceof OverloadedException || e instanceof HeapFullException) {
             return ApiException.overloaded(String.valueOf(e.getMessage()));
         }
         if (e instanceof CorrosionException) {
@@ -250,6 +259,7 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
     public void close() {
         sessions.close();
         workers.close();
+        resultWorkers.close();
         writeWorkers.close();
         extensionWorkers.close();
     }

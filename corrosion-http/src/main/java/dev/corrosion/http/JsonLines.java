@@ -79,6 +79,15 @@ final class JsonLines {
         return bytes.toByteArray();
     }
 
+    /** Encodes one cell. */
+    static byte[] value(@Nullable Object cell) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator json = Json.FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {
+            cell(json, cell);
+        }
+        return bytes.toByteArray();
+    }
+
     static double seconds(Duration time) {
         return time.toNanos() / NANOS;
     }

@@ -17,14 +17,25 @@ final class Queries implements Endpoint {
     private final DataSource database;
     private final ReadAccess authorizer;
     private final Workers workers;
+
+    /** Open results have threads of their own: the others may all be waiting for the connections of these. */
+    private final Workers streaming;
+
     private final HttpApiLimits limits;
     private final Gate results;
 
-    Queries(Corrosion corrosion, DataSource database, ReadAccess authorizer, Workers workers, HttpApiLimits limits) {
+    Queries(
+            Corrosion corrosion,
+            DataSource database,
+            ReadAccess authorizer,
+            Workers workers,
+            Workers streaming,
+            HttpApiLimits limits) {
         this.corrosion = corrosion;
         this.database = database;
         this.authorizer = authorizer;
         this.workers = workers;
+        this.streaming = streaming;
         this.limits = limits;
         this.results =
                 new Gate(limits.requests(), "limit of " + limits.requests() + " concurrent query results reached");
@@ -86,8 +97,8 @@ final class Queries implements Endpoint {
                             }
                             return state;
                         },
-                        state -> workers.release(state::close))
+                        state -> streaming.release(state::close))
                 .doOnCancel(result::cancel)
-                .subscribeOn(workers.scheduler(), true);
+                .subscribeOn(streaming.scheduler(), true);
     }
 }

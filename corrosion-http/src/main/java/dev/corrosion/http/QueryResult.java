@@ -1,5 +1,7 @@
 package dev.corrosion.http;
 
+import dev.corrosion.memory.HeapFullException;
+import dev.corrosion.memory.HeapMeter;
 import java.io.ByteArrayOutputStream;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -10,7 +12,9 @@ import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +45,7 @@ final class QueryResult implements AutoCloseable {
     private volatile @Nullable PreparedStatement statement;
 
     private @Nullable ResultSet rows;
+    private Iterator<byte[]> pieces = Collections.emptyIterator();
     private int columns;
     private long count;
     private boolean failed;
@@ -84,10 +89,12 @@ final class QueryResult implements AutoCloseable {
         }
         ahead.add(JsonLines.columns(names));
         int bytes = 0;
+        HeapMeter meter = new HeapMeter();
         while (rows != null && bytes < AHEAD) {
             byte[] chunk = read();
             ahead.add(chunk);
             bytes += chunk.length;
+            meter.allocated(chunk.length);
         }
     }
 
@@ -113,8 +120,16 @@ final class QueryResult implements AutoCloseable {
             if (running == null || from == null) {
                 return NOTHING;
             }
-            limit(running);
+            boolean limited = false;
             while (chunk.size() < PIECE) {
+                if (pieces.hasNext()) {
+                    chunk.writeBytes(pieces.next());
+                    continue;
+                }
+                if (!limited) {
+                    limit(running); // between lines, where an error can be told
+                    limited = true;
+                }
                 if (!from.next()) {
                     chunk.writeBytes(JsonLines.endOfQuery(Duration.ofNanos(System.nanoTime() - start), null));
                     close();
@@ -124,11 +139,13 @@ final class QueryResult implements AutoCloseable {
                     throw new SQLException("the result exceeds the limit of " + maxRows + " rows");
                 }
                 count++;
-                chunk.writeBytes(JsonLines.row(count, cells(from)));
+                pieces = RowPieces.of(cells(from), cells -> JsonLines.row(count, cells))
+                        .iterator();
             }
-        } catch (SQLException e) {
+        } catch (SQLException | HeapFullException e) {
             failed = true;
-            chunk.writeBytes(JsonLines.error(SqlFailures.reason(e)));
+            chunk.writeBytes(JsonLines.error(
+                    e instanceof SQLException sql ? SqlFailures.reason(sql) : String.valueOf(e.getMessage())));
             close();
         }
         return chunk.toByteArray();
@@ -136,8 +153,9 @@ final class QueryResult implements AutoCloseable {
 
     private List<@Nullable Object> cells(ResultSet from) throws SQLException {
         List<@Nullable Object> cells = new ArrayList<>(columns);
+        HeapMeter meter = new HeapMeter();
         for (int i = 1; i <= columns; i++) {
-            cells.add(from.getObject(i));
+            cells.add(meter.read(from, i));
         }
         return cells;
     }
@@ -169,6 +187,7 @@ final class QueryResult implements AutoCloseable {
     @Override
     public void close() {
         rows = null;
+        pieces = Collections.emptyIterator();
         try {
             connection.close();
         } catch (SQLException e) {

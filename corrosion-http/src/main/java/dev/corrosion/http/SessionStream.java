@@ -1,11 +1,15 @@
 package dev.corrosion.http;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Row;
+import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Failure;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.protocol.RowColumns;
 import dev.corrosion.client.protocol.SessionCodec;
+import dev.corrosion.memory.HeapMeter;
+import java.util.List;
 import org.reactivestreams.Subscription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,9 +20,6 @@ import reactor.core.publisher.BaseSubscriber;
  * few results of a slow client wait in memory.
  */
 final class SessionStream extends BaseSubscriber<Object> {
-
-    /** Maximum number of results that are requested at a time. */
-    private static final int BATCH = 32;
 
     private static final Logger log = LoggerFactory.getLogger(SessionStream.class);
 
@@ -56,21 +57,23 @@ final class SessionStream extends BaseSubscriber<Object> {
 
     /** Requests further results if possible. */
     void pull() {
-        long count;
+
         synchronized (this) {
             if (!subscribed || requested > 0 || demand == 0 || !session.output().isWritable()) {
                 return;
             }
-            count = Math.min(demand, type == Operation.Rows.class ? 1 : BATCH);
-            requested = count;
-            demand -= demand == Long.MAX_VALUE ? 0 : count;
+            requested = 1;
+            demand -= demand == Long.MAX_VALUE ? 0 : 1;
         }
-        request(count);
+        request(1); // any result may be large
     }
 
     @Override
     protected void hookOnNext(Object result) {
-        session.output().send(SessionCodec.encodeResult(id, result, type, columns));
+        try (HeapMeter meter = new HeapMeter()) {
+            meter.reserve(rows(result).stream().mapToLong(HeapMeter::encodingOf).sum());
+            session.output().send(SessionCodec.encodeResult(id, result, type, columns));
+        }
         synchronized (this) {
             requested--;
         }
@@ -101,5 +104,16 @@ final class SessionStream extends BaseSubscriber<Object> {
                 expected
                         ? Failure.of(error)
                         : Failure.of(Failure.Kind.OTHER, "internal error; see the log of the agent")));
+    }
+
+    /** Returns the rows of a result that may still be refused, which those of a committed write may not. */
+    private static List<Row> rows(Object result) {
+        if (result instanceof SubscriptionEvent.RowChange change) {
+            return change.old() == null ? List.of(change.row()) : List.of(change.row(), change.old());
+        }
+        if (result instanceof SubscriptionEvent.RowSnapshot row) {
+            return List.of(row.row());
+        }
+        return result instanceof Operation.Rows part ? part.rows() : List.of();
     }
 }

@@ -3,6 +3,7 @@ package dev.corrosion.http;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.memory.HeapMeter;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -108,7 +109,9 @@ final class SpooledRows implements AutoCloseable {
                 for (long bytes = 0; bytes < PART_BYTES && rowsInFile > 0; rowsInFile--) {
                     @Nullable Object[] values = new @Nullable Object[columns.size()];
                     for (int i = 0; i < values.length; i++) {
-                        values[i] = read(in);
+                        try (HeapMeter meter = new HeapMeter()) {
+                            values[i] = read(in, meter);
+                        }
                     }
                     Row row = Row.of(columns, values);
                     rows.add(row);
@@ -148,14 +151,20 @@ final class SpooledRows implements AutoCloseable {
         }
     }
 
-    private static @Nullable Object read(DataInputStream from) throws IOException {
+    private static @Nullable Object read(DataInputStream from, HeapMeter meter) throws IOException {
         return switch (from.readByte()) {
             case 'I' -> from.readLong();
             case 'R' -> from.readDouble();
-            case 'T' -> new String(from.readNBytes(from.readInt()), StandardCharsets.UTF_8);
-            case 'B' -> from.readNBytes(from.readInt());
+            case 'T' -> new String(bytes(from, meter), StandardCharsets.UTF_8);
+            case 'B' -> bytes(from, meter);
             default -> null;
         };
+    }
+
+    private static byte[] bytes(DataInputStream from, HeapMeter meter) throws IOException {
+        int length = from.readInt();
+        meter.reserve(3L * length);
+        return from.readNBytes(length);
     }
 
     private static CorrosionException failure(IOException e) {

@@ -54,6 +54,9 @@ final class SqlFailures {
     /** Returns the message of SQLite, which the driver puts in parentheses after its name of the error code. */
     static String reason(SQLException e) {
         String message = String.valueOf(e.getMessage());
+        if (message.endsWith("(string or blob too big)") || message.equals("string or blob too big")) {
+            return "string or blob too big: a stored row may have 8 MiB, and the limit for a computed value grows with the heap (-Xmx)";
+        }
         int open = message.indexOf('(');
         return message.startsWith("[") && open > 0 && message.endsWith(")")
                 ? message.substring(open + 1, message.length() - 1)

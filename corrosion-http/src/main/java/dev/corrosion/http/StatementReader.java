@@ -1,6 +1,7 @@
 package dev.corrosion.http;
 
 import dev.corrosion.Statement;
+import dev.corrosion.memory.HeapMeter;
 import java.io.ByteArrayOutputStream;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -28,6 +29,10 @@ final class StatementReader {
 
     private static final int MAX_BYTE = 255;
 
+    /** Memory of a parameter besides its content. */
+    private static final int PARAMETER_BYTES = 64;
+
+    private final HeapMeter meter = new HeapMeter();
     private final JsonParser parser;
 
     private StatementReader(JsonParser parser) {
@@ -176,6 +181,7 @@ final class StatementReader {
     }
 
     private void requireRoom(int parameters) {
+        meter.allocated(PARAMETER_BYTES);
         if (parameters == MAX_PARAMETERS) {
             throw refuse("more than " + MAX_PARAMETERS + " parameters: split the statement");
         }

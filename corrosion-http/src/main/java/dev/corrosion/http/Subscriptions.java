@@ -11,8 +11,10 @@ import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.store.OverloadedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
@@ -143,7 +145,8 @@ final class Subscriptions {
                 .onErrorMap(
                         e -> e instanceof CorrosionException
                                 && !(e instanceof SubscriptionLostException)
-                                && !(e instanceof OverloadedException),
+                                && !(e instanceof OverloadedException)
+                                && !(e instanceof HeapFullException),
                         e -> new ApiException(ApiException.BAD_REQUEST, String.valueOf(e.getMessage()), e));
     }
 
@@ -162,20 +165,23 @@ final class Subscriptions {
         boolean changesOnly = start.skipRows() || start.change() > 0;
         Flux<byte[]> events = started.rest()
                 .filter(event -> !changesOnly || event instanceof RowChange)
-                .map(event -> line(event, startNanos));
+
+                // An error waits for the end of the line.
+                .concatMapDelayError(event -> Flux.fromIterable(line(event, startNanos)), true, 0);
         return changesOnly ? events : events.startWith(JsonLines.columns(((Columns) started.first()).names()));
     }
 
-    private static byte[] line(SubscriptionEvent event, long startNanos) {
+    private static Iterable<byte[]> line(SubscriptionEvent event, long startNanos) {
         if (event instanceof RowChange change) {
             String type = change.type().name().toLowerCase(Locale.ROOT);
-            return JsonLines.change(type, change.rowId(), change.row().values(), change.changeId());
+            return RowPieces.of(
+                    change.row().values(), cells -> JsonLines.change(type, change.rowId(), cells, change.changeId()));
         }
         if (event instanceof RowSnapshot row) {
-            return JsonLines.row(row.rowId(), row.row().values());
+            return RowPieces.of(row.row().values(), cells -> JsonLines.row(row.rowId(), cells));
         }
         if (event instanceof EndOfQuery end) {
-            return JsonLines.endOfQuery(Duration.ofNanos(System.nanoTime() - startNanos), end.changeId());
+            return List.of(JsonLines.endOfQuery(Duration.ofNanos(System.nanoTime() - startNanos), end.changeId()));
         }
         throw new IllegalStateException("unexpected event: " + event);
     }

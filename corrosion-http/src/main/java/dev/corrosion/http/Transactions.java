@@ -6,6 +6,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.store.OverloadedException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -84,7 +85,8 @@ final class Transactions implements Endpoint {
     }
 
     private Mono<ApiResponse> failed(CorrosionException e, List<Statement> statements) {
-        if (e instanceof OverloadedException) {
+        if (e instanceof OverloadedException
+                || (e.getCause() instanceof HeapFullException full && full.isTemporary())) {
             return Mono.error(ApiException.overloaded(String.valueOf(e.getMessage())));
         }
         boolean bad = e instanceof WriteException && isClientError(e.getCause());

@@ -1,5 +1,6 @@
 package dev.corrosion.node.replication;
 
+import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.Timing;
 import dev.corrosion.WriteException;
@@ -10,6 +11,9 @@ import dev.corrosion.crdt.LocalTransaction;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.jdbc.RolledBackException;
 import dev.corrosion.jdbc.TransactionRunner;
+import dev.corrosion.memory.Heap;
+import dev.corrosion.memory.HeapFullException;
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.security.WriteGuard;
@@ -141,10 +145,19 @@ public final class LocalWriter {
     private List<Executed> execute(Connection connection, List<Statement> statements) {
         List<Executed> all = new ArrayList<>(statements.size());
         int mayReturn = Statements.MAX_RETURNED_ROWS;
+        long answer = 0;
         for (int i = 0; i < statements.size(); i++) {
             Executed executed = execute(connection, statements, i, mayReturn);
             all.add(executed);
             mayReturn -= executed.returned().size();
+            for (Row row : executed.returned()) {
+                answer += HeapMeter.encodingOf(row);
+            }
+            try {
+                Heap.require(answer); // after the commit it is too late to refuse
+            } catch (HeapFullException e) {
+                throw failed(statements, i, String.valueOf(e.getMessage()), e);
+            }
         }
         return all;
     }

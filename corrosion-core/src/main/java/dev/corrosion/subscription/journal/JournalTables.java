@@ -5,10 +5,12 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.RowChange;
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.query.ResultRow;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.ResultBytes;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -229,10 +231,11 @@ public final class JournalTables implements ConnectionSetup {
 
     private List<ResultRow> rows(long query, List<String> columns) throws SQLException {
         List<ResultRow> rows = new ArrayList<>();
+        HeapMeter meter = new HeapMeter();
         try (ResultSet row = prepare("SELECT id, value FROM row WHERE query = ? ORDER BY id", query)
                 .executeQuery()) {
             while (row.next()) {
-                rows.add(new ResultRow(row.getLong(1), unpack(row.getBytes(2), columns)));
+                rows.add(new ResultRow(row.getLong(1), unpack(row.getBytes(2), columns, meter)));
             }
         }
         return rows;
@@ -240,6 +243,7 @@ public final class JournalTables implements ConnectionSetup {
 
     private List<RowChange> changes(long query, List<String> columns) throws SQLException {
         List<RowChange> changes = new ArrayList<>();
+        HeapMeter meter = new HeapMeter();
         try (ResultSet row = prepare(
                         "SELECT id, type, row, value, old, actor, version, last FROM change WHERE query = ? ORDER BY id",
                         query)
@@ -250,8 +254,8 @@ public final class JournalTables implements ConnectionSetup {
                 changes.add(new RowChange(
                         SubscriptionEvent.Type.valueOf(row.getString(2)),
                         row.getLong(3),
-                        unpack(row.getBytes(4), columns),
-                        old == null ? null : unpack(old, columns),
+                        unpack(row.getBytes(4), columns, meter),
+                        old == null ? null : unpack(old, columns, meter),
                         row.getLong(1),
                         actor == null ? null : ActorId.of(actor),
                         row.getLong(7),
@@ -296,8 +300,10 @@ public final class JournalTables implements ConnectionSetup {
         return PackedValues.pack(row.values());
     }
 
-    private static Row unpack(byte[] packed, List<String> columns) {
-        return Row.of(columns, PackedValues.unpack(packed, columns.size()).toArray());
+    private static Row unpack(byte[] packed, List<String> columns, HeapMeter meter) {
+        Row row = Row.of(columns, PackedValues.unpack(packed, columns.size()).toArray());
+        meter.allocated(ResultBytes.of(row));
+        return row;
     }
 
     private static byte[] bytes(UUID id) {

@@ -1,6 +1,8 @@
 package dev.corrosion.http.server;
 
 import dev.corrosion.http.RequestBodyException;
+import dev.corrosion.memory.HeapFullException;
+import dev.corrosion.memory.HeapMeter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.CompositeByteBuf;
@@ -29,6 +31,10 @@ final class RequestBody {
     /** Maximum number of bytes that are read and discarded. */
     private static final long MAX_DISCARDED = 1 << 20;
 
+    /** Memory for decoding a body, as a multiple of its size. */
+    static final int DECODING = 5;
+
+    private final HeapMeter meter = new HeapMeter();
     private final ExchangeHandler owner;
     private final ChannelHandlerContext context;
     private final HttpRequest request;
@@ -37,6 +43,11 @@ final class RequestBody {
     private final CompositeByteBuf collected;
     private long maxBytes;
     private long discarded;
+    private long size;
+
+    /** Told when the body has ended, since most clients read no response before. */
+    private @Nullable HeapFullException refusal;
+
     private boolean complete;
     private boolean discarding;
     private @Nullable MonoSink<byte[]> reader;
@@ -78,7 +89,7 @@ final class RequestBody {
         } else if (HttpUtil.getContentLength(request, 0L) > limit || collected.readableBytes() > limit) {
             sink.error(RequestBodyException.tooLarge(limit));
         } else if (complete) {
-            sink.success(take());
+            deliver(sink);
         } else if (uploads != null && !uploads.begin()) {
             sink.error(RequestBodyException.tooMany());
         } else {
@@ -104,10 +115,10 @@ final class RequestBody {
             if (!complete && discarded < MAX_DISCARDED) {
                 owner.read();
             }
-        } else if (reader != null && collected.readableBytes() + (long) bytes.readableBytes() > maxBytes) {
+        } else if (reader != null && size + bytes.readableBytes() > maxBytes) {
             fail(RequestBodyException.tooLarge(maxBytes));
         } else {
-            collected.addComponent(true, bytes.retain());
+            keep(bytes);
             collect();
         }
     }
@@ -119,9 +130,37 @@ final class RequestBody {
         }
         if (complete) {
             end();
-            sink.success(take());
+            deliver(sink);
         } else {
             owner.read();
+        }
+    }
+
+    private void keep(ByteBuf bytes) {
+        size += bytes.readableBytes();
+        if (refusal != null) {
+            return;
+        }
+        try {
+            meter.reserve(bytes.readableBytes());
+            collected.addComponent(true, bytes.retain());
+        } catch (HeapFullException e) {
+            refusal = e;
+            collected.skipBytes(collected.readableBytes()).discardReadComponents();
+            meter.close();
+        }
+    }
+
+    private void deliver(MonoSink<byte[]> sink) {
+        if (refusal != null) {
+            sink.error(refusal);
+            return;
+        }
+        try (meter) {
+            meter.reserve(DECODING * size);
+            sink.success(take());
+        } catch (HeapFullException e) {
+            sink.error(e);
         }
     }
 
@@ -158,6 +197,7 @@ final class RequestBody {
 
     /** Discards what was received. Called alone if nothing more can be received. */
     void abandon() {
+        meter.close();
         end();
         if (!discarding) {
             discarding = true;

@@ -4,10 +4,13 @@ import dev.corrosion.client.protocol.SessionCodec;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.ClientSession;
+import dev.corrosion.memory.HeapFullException;
+import dev.corrosion.memory.HeapMeter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -31,6 +34,9 @@ final class SessionHandler extends SimpleChannelInboundHandler<ByteBuf> implemen
 
     /** Clients send something every 5 s. */
     private static final int SILENCE_SECONDS = 20;
+
+    /** Bytes at the start of a call that contain its id. */
+    private static final int HEAD = 128;
 
     /** Bytes that wait for a slow client before its operations pause, and until they continue. */
     private static final WriteBufferWaterMark WAITING = new WriteBufferWaterMark(32 << 10, 128 << 10);
@@ -89,7 +95,12 @@ final class SessionHandler extends SimpleChannelInboundHandler<ByteBuf> implemen
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf line) {
-        session().receive(ByteBufUtil.getBytes(line));
+        try (HeapMeter meter = new HeapMeter()) {
+            meter.reserve((long) RequestBody.DECODING * line.readableBytes());
+            session().receive(ByteBufUtil.getBytes(line));
+        } catch (HeapFullException e) {
+            session().refuse(ByteBufUtil.getBytes(line, line.readerIndex(), Math.min(HEAD, line.readableBytes())), e);
+        }
     }
 
     @Override
@@ -116,7 +127,7 @@ final class SessionHandler extends SimpleChannelInboundHandler<ByteBuf> implemen
 
     @Override
     public void send(byte[] line) {
-        channel.writeAndFlush(Unpooled.wrappedBuffer(line));
+        channel.writeAndFlush(Unpooled.wrappedBuffer(line)).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
     @Override

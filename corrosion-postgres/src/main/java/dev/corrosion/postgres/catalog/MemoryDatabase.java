@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.catalog;
 
+import dev.corrosion.memory.Heap;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -17,6 +18,9 @@ import org.sqlite.SQLiteLimits;
 final class MemoryDatabase implements AutoCloseable {
 
     private static final List<String> SCHEMAS = List.of("pg_catalog", "information_schema");
+
+    /** Functions of the catalog copy their arguments to the heap. */
+    private static final int MAX_VALUE_BYTES = Heap.maxValueBytes() / 16;
 
     private final String name = "corrosion-catalog-" + UUID.randomUUID();
     private final Connection first;
@@ -54,6 +58,7 @@ final class MemoryDatabase implements AutoCloseable {
                 }
             }
             connection.unwrap(SQLiteConnection.class).setLimit(SQLiteLimits.SQLITE_LIMIT_ATTACHED, SCHEMAS.size());
+            connection.unwrap(SQLiteConnection.class).setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, MAX_VALUE_BYTES);
             return connection;
         } catch (SQLException e) {
             connection.close();

@@ -1,5 +1,7 @@
 package dev.corrosion.postgres.protocol;
 
+import dev.corrosion.memory.HeapFullException;
+import dev.corrosion.memory.HeapMeter;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +20,10 @@ public final class MessageReader {
 
     private static final int BYTE = 0xff;
 
+    /** Memory for handling a message, as a multiple of its length. */
+    private static final int HANDLING = 7;
+
+    private final HeapMeter meter = new HeapMeter();
     private final InputStream in;
     private final Message message = new Message();
     private int maxLength;
@@ -43,11 +49,13 @@ public final class MessageReader {
      * @throws EOFException if the stream ended within a message
      */
     public @Nullable Message next() throws IOException {
+        release();
         if (from == to) {
             from = 0;
             to = 0;
             if (buffer.length > KEPT) {
                 buffer = new byte[INITIAL];
+                message.reset(' ', buffer, 0, 0);
             }
             if (!fill(1)) {
                 return null;
@@ -55,11 +63,26 @@ public final class MessageReader {
         }
         require(HEADER);
         int length = length();
+        reserve(length);
         require(1 + length);
         int start = from;
         from += 1 + length;
         message.reset((char) (buffer[start] & BYTE), buffer, start + HEADER, from);
         return message;
+    }
+
+    private void reserve(int length) throws IOException {
+        try {
+            meter.reserve(length > INITIAL ? (long) HANDLING * length : 0);
+        } catch (HeapFullException e) {
+            in.skipNBytes(1L + length - (to - from)); // clients read the error only after they have sent all
+            throw new FatalException("53200", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Releases the memory that is reserved for the last message. */
+    public void release() {
+        meter.close();
     }
 
     /** Whether {@link #next} would return at once. */

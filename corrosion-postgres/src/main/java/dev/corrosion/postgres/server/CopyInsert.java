@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.sql.CopyOptions;
 import dev.corrosion.postgres.sql.PgStatement;
 import dev.corrosion.postgres.type.PgException;
@@ -28,6 +29,7 @@ final class CopyInsert implements AutoCloseable {
     private final Running running;
     private final List<List<@Nullable Object>> rows = new ArrayList<>();
     private @Nullable PreparedStatement insert;
+    private final HeapMeter meter = new HeapMeter();
     private int size;
     private long count;
 
@@ -50,6 +52,7 @@ final class CopyInsert implements AutoCloseable {
         List<@Nullable Object> row = new ArrayList<>(width);
         for (int i = 0; i < width; i++) {
             byte[] field = fields.get(i);
+            meter.allocated(OVERHEAD + HeapMeter.sizeOf(field));
             row.add(field == null ? null : decode(i, field));
             size += OVERHEAD + (field == null ? 0 : field.length);
         }

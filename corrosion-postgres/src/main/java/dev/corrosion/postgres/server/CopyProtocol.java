@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.copy.CopyDecoder;
 import dev.corrosion.postgres.copy.CopyEncoder;
 import dev.corrosion.postgres.protocol.FatalException;
@@ -74,7 +75,9 @@ final class CopyProtocol {
                     PgBuffer body = out.begin('d');
                     encoder.beginRow(width, body);
                     for (int i = 0; i < width; i++) {
-                        encoder.write(columns.type(i), rows.getObject(i + 1), body);
+                        try (HeapMeter meter = new HeapMeter()) {
+                            encoder.write(columns.type(i), JdbcResult.read(rows, i + 1, body, meter), body);
+                        }
                     }
                     encoder.endRow(body);
                     out.end();

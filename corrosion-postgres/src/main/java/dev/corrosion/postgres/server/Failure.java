@@ -2,6 +2,7 @@ package dev.corrosion.postgres.server;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.http.ApiException;
+import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.postgres.protocol.FatalException;
 import dev.corrosion.postgres.protocol.MessageWriter;
 import dev.corrosion.postgres.type.PgBuffer;
@@ -39,6 +40,9 @@ record Failure(String severity, String sqlState, String message, int position) {
         }
         if (e instanceof ApiException api) {
             return error(api.status() == FORBIDDEN ? "42501" : "42601", text(e));
+        }
+        if (e instanceof HeapFullException) {
+            return error("53200", text(e));
         }
         if (e instanceof CorrosionException) {
             return error("0A000", text(e));

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.protocol.MessageWriter;
 import dev.corrosion.postgres.sql.PgStatement;
 import dev.corrosion.postgres.type.PgBuffer;
@@ -18,6 +19,12 @@ import org.jspecify.annotations.Nullable;
  * one, and not with the next message of the client.
  */
 final class JdbcResult implements Result {
+
+    /** Memory for encoding a value, as a multiple of its size. */
+    private static final int ENCODING = 6;
+
+    /** Size from which the growth of a buffer counts. */
+    private static final int LARGE_BUFFER = 256 << 10;
 
     private final Translated translated;
     private final Connection connection;
@@ -122,7 +129,9 @@ final class JdbcResult implements Result {
             running.check();
             PgBuffer body = out.begin('D').writeShort(width);
             for (int i = 0; i < width; i++) {
-                shape.type(i).write(from.getObject(i + 1), formats.isBinary(i), body);
+                try (HeapMeter meter = new HeapMeter()) {
+                    shape.type(i).write(read(from, i + 1, body, meter), formats.isBinary(i), body);
+                }
             }
             out.end();
             count++;
@@ -168,5 +177,12 @@ final class JdbcResult implements Result {
         if (open != null) {
             Translated.closeQuietly(open);
         }
+    }
+
+    /** Reads a value, and reserves the memory for appending it to a buffer, which may double. */
+    static @Nullable Object read(ResultSet rows, int column, PgBuffer body, HeapMeter meter) throws SQLException {
+        Object value = meter.read(rows, column);
+        meter.reserve(ENCODING * HeapMeter.sizeOf(value) + (body.size() < LARGE_BUFFER ? 0 : 2L * body.size()));
+        return value;
     }
 }

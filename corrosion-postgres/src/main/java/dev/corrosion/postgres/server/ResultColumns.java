@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.protocol.MessageWriter;
 import dev.corrosion.postgres.type.PgBuffer;
 import dev.corrosion.postgres.type.PgType;
@@ -63,7 +64,7 @@ record ResultColumns(List<String> names, List<@Nullable PgType> types) {
         List<@Nullable PgType> complete = new ArrayList<>(types);
         for (int i = 0; i < complete.size(); i++) {
             if (complete.get(i) == null) {
-                complete.set(i, typeOf(row == null ? null : row.getObject(i + 1)));
+                complete.set(i, typeOf(row == null ? null : new HeapMeter().read(row, i + 1)));
             }
         }
         return new ResultColumns(names, complete);

@@ -78,6 +78,7 @@ final class Session implements Runnable {
         } catch (RuntimeException | Error e) {
             wire.fail(Failure.of(e, ""));
         } finally {
+            wire.in().release();
             sessions.remove(this);
             wire.close();
         }

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.sql;
 
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.sql.Token.Kind;
 import dev.corrosion.postgres.type.PgException;
 import java.math.BigInteger;
@@ -13,6 +14,8 @@ final class Lexer {
 
     /** An operator of several characters ends with + or - only if it has one of these. */
     private static final String BEFORE_SIGN = "~!@#%^&|`?";
+
+    private static final int TOKEN_BYTES = 80;
 
     private final String sql;
     private final List<Token> tokens = new ArrayList<>();
@@ -29,7 +32,9 @@ final class Lexer {
      */
     static List<Token> tokenize(String sql) {
         Lexer lexer = new Lexer(sql);
+        HeapMeter meter = new HeapMeter();
         while (lexer.at < sql.length()) {
+            meter.allocated(TOKEN_BYTES);
             lexer.next();
         }
         lexer.tokens.add(new Token(Kind.END, "end of input", sql.length(), sql.length()));

@@ -1,0 +1,28 @@
+package dev.corrosion.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RowPiecesTests {
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 8191, 8192, 8193, 16_384, 100_000})
+    void smallPiecesMakeUpTheSameLine(int size) {
+        byte[] blob = new byte[size];
+        new Random(1).nextBytes(blob);
+        List<@Nullable Object> cells = Arrays.asList(blob, null, "", "x".repeat(size), 1.0, new byte[0], "\"\uD83D\uDE00\né".repeat(size), 7L, blob);
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (byte[] piece : RowPieces.of(cells, some -> JsonLines.change("update", 3, some, 4))) {
+            assertThat(piece.length).isLessThan(64 << 10);
+            all.writeBytes(piece);
+        }
+        assertThat(Arrays.mismatch(all.toByteArray(), JsonLines.change("update", 3, cells, 4))).isNegative();
+    }
+}
