@@ -1,5 +1,6 @@
 package dev.corrosion.query;
 
+import dev.corrosion.memory.HeapMeter;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Program to which SQLite compiled a query, as shown by EXPLAIN. It tells what a query really does. */
 record Program(List<Instruction> instructions) {
+
+    private static final int INSTRUCTION_BYTES = 128;
 
     /** Instruction of the program: "The SQLite Bytecode Engine". */
     record Instruction(
@@ -42,7 +45,9 @@ record Program(List<Instruction> instructions) {
         List<Instruction> instructions = new ArrayList<>();
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("EXPLAIN " + sql)) {
+            HeapMeter meter = new HeapMeter();
             while (rows.next()) {
+                meter.allocated(INSTRUCTION_BYTES);
                 instructions.add(new Instruction(
                         rows.getString("opcode"),
                         rows.getLong("p1"),

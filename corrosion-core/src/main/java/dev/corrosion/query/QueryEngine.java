@@ -3,6 +3,7 @@ package dev.corrosion.query;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;
 import dev.corrosion.store.ResultBytes;
@@ -29,6 +30,9 @@ public final class QueryEngine {
 
     /** Cached analyses in addition to those in use. */
     static final int MAX_ANALYSES = 1024;
+
+    /** Approximate heap that the syntax tree and the program of a query take for each token. */
+    private static final long TOKEN_BYTES = 1500;
 
     private final int maxRows;
     private final long maxBytes;
@@ -60,7 +64,14 @@ public final class QueryEngine {
                 return known;
             }
         }
-        QueryAnalysis made = analyze(connection, schema, query);
+        QueryAnalysis made;
+        try (HeapMeter meter = new HeapMeter()) {
+            meter.reserve(TOKEN_BYTES
+                    * (query.sql().length() > PreparedStatements.MAX_KEPT_LENGTH
+                            ? SqlTokenizer.tokenize(query.sql()).size()
+                            : 0));
+            made = analyze(connection, schema, query);
+        }
         if (query.sql().length() > PreparedStatements.MAX_KEPT_LENGTH) {
             return made;
         }

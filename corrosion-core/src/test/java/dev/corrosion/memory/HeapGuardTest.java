@@ -34,7 +34,9 @@ class HeapGuardTest {
     @Test
     void keepsRoomForSmallRequests() {
         live = 72 * MB;
-        assertThatThrownBy(() -> guard.reserve(50 * MB, 0)).hasMessageContaining("-Xmx").hasMessageNotContaining("later");
+        assertThatThrownBy(() -> guard.reserve(50 * MB, 0))
+                .hasMessageContaining("-Xmx")
+                .hasMessageNotContaining("later");
         guard.reserve(0, MB / 2);
     }
 

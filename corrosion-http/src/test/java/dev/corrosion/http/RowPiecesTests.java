@@ -17,12 +17,14 @@ class RowPiecesTests {
     void smallPiecesMakeUpTheSameLine(int size) {
         byte[] blob = new byte[size];
         new Random(1).nextBytes(blob);
-        List<@Nullable Object> cells = Arrays.asList(blob, null, "", "x".repeat(size), 1.0, new byte[0], "\"\uD83D\uDE00\né".repeat(size), 7L, blob);
+        List<@Nullable Object> cells = Arrays.asList(
+                blob, null, "", "x".repeat(size), 1.0, new byte[0], "\"\uD83D\uDE00\né".repeat(size), 7L, blob);
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (byte[] piece : RowPieces.of(cells, some -> JsonLines.change("update", 3, some, 4))) {
             assertThat(piece.length).isLessThan(64 << 10);
             all.writeBytes(piece);
         }
-        assertThat(Arrays.mismatch(all.toByteArray(), JsonLines.change("update", 3, cells, 4))).isNegative();
+        assertThat(Arrays.mismatch(all.toByteArray(), JsonLines.change("update", 3, cells, 4)))
+                .isNegative();
     }
 }
