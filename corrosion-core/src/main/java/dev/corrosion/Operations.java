@@ -1,6 +1,7 @@
 package dev.corrosion;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Measurements of a node, and operations that it otherwise runs by itself. Thread-safe. */
@@ -11,6 +12,11 @@ public interface Operations {
 
     /** Returns all metrics, always with the same names and tags. Does not block and may be called every second. */
     List<NodeMetric> metrics();
+
+    /** Returns for each actor the version up to which everything is applied here. Does not block. Empty for a client of an agent. */
+    default Map<ActorId, Long> appliedVersions() {
+        return Map.of();
+    }
 
     /**
      * Registers an observer of all durations, until the node closes.

@@ -135,6 +135,10 @@ final class AgentConnection implements AutoCloseable {
         return !closed && !stopping;
     }
 
+    boolean isStopping() {
+        return stopping;
+    }
+
     AgentMessage.Welcome welcome() {
         return welcome;
     }

@@ -37,7 +37,8 @@ final class AgentLink implements AutoCloseable {
 
     private final ClientOptions options;
     private final boolean diagnostics;
-    private final OwnWrites ownWrites = new OwnWrites();
+    private final KnownVersions written;
+    private final KnownVersions seen;
     private final UUID client = UUID.randomUUID();
     private final Sinks.Many<AgentConnection> connections =
             Sinks.many().replay().latest();
@@ -60,6 +61,8 @@ final class AgentLink implements AutoCloseable {
     AgentLink(ClientOptions options, boolean diagnostics) {
         this.diagnostics = diagnostics;
         this.options = options;
+        this.written = new KnownVersions("what this client wrote or awaited", options.requestTimeout());
+        this.seen = new KnownVersions("what subscribers have received", options.requestTimeout());
         thread.setDaemon(true);
     }
 
@@ -136,12 +139,13 @@ final class AgentLink implements AutoCloseable {
             failure = null;
             reasons.clear();
         }
-        first.complete(null);
+
         log.info(
                 "Connected to agent {} (node {})",
                 connection.agent(),
                 connection.welcome().actorId().shortId());
         connections.tryEmitNext(connection).orThrow();
+        first.complete(null);
         return true;
     }
 
@@ -196,13 +200,26 @@ final class AgentLink implements AutoCloseable {
         return connections.asFlux().filter(this::isCurrent);
     }
 
-    OwnWrites ownWrites() {
-        return ownWrites;
+    KnownVersions written() {
+        return written;
     }
 
-    /** Emits the connection when its agent has the writes of this client. */
-    Mono<AgentConnection> caughtUp(AgentConnection connection) {
-        return ownWrites.visibleAt(connection, requestTimeout()).thenReturn(connection);
+    KnownVersions seen() {
+        return seen;
+    }
+
+    /** Like {@link #requireConnection}, to an agent that has the writes of this client. */
+    Mono<AgentConnection> withOwnWrites() {
+        return requireConnection()
+                .flatMap(open -> written.require(open).thenReturn(open))
+                .retryWhen(Retries.whenDisconnected());
+    }
+
+    /** Like {@link #connection}, to an agent that has what this client has written and its subscribers have received. */
+    Mono<AgentConnection> caughtUp() {
+        return connection().flatMap(open -> Mono.whenDelayError(written.await(open), seen.await(open))
+                .onErrorComplete() // the connection is lost, which the caller notices
+                .thenReturn(open));
     }
 
     UUID client() {

@@ -34,7 +34,7 @@ final class ClientOperations implements Operations {
 
     @Override
     public Optional<TableStatus> table(String name) {
-        return tables().stream()
+        return client.all(new Operation.Tables(name), TableStatus.class).stream()
                 .filter(table -> table.name().equalsIgnoreCase(name))
                 .findFirst();
     }

@@ -35,13 +35,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
-import reactor.util.retry.Retry;
 
 /**
  * Node of another process, an agent, which is used over its HTTP API. Needs no database, native library or open port of its
@@ -170,7 +170,7 @@ public final class CorrosionClient implements Corrosion {
         Operation.Write write = new Operation.Write(stored(statements), wanted);
         long start = System.nanoTime();
         while (true) {
-            AgentConnection open = get(link.requireConnection(), remaining(start));
+            AgentConnection open = get(link.withOwnWrites(), remaining(start));
             Answer answer = new Answer();
             RunningCall call = open.call(write, 1, answer);
             try {
@@ -207,7 +207,7 @@ public final class CorrosionClient implements Corrosion {
         @Override
         public void next(Object value) {
             AcknowledgedWrite written = (AcknowledgedWrite) value;
-            link.ownWrites().add(written.result());
+            link.written().add(written.result().actorId(), written.result().version());
             result.tryEmitValue(written);
         }
 
@@ -225,6 +225,7 @@ public final class CorrosionClient implements Corrosion {
     public void await(ActorId actorId, long version, Duration timeout) {
         Operation.Await wait = new Operation.Await(actorId, version, timeout);
         get(stream(wait, Object.class).then(Mono.just(true)), timeout.plus(link.requestTimeout()));
+        link.written().add(actorId, version); // queries must return it, also on the next agent
     }
 
     @Override
@@ -235,10 +236,20 @@ public final class CorrosionClient implements Corrosion {
                 : parts.stream().flatMap(part -> part.rows().stream()).toList();
     }
 
-    /** Emits the rows of a query as fast as they are requested. Fails if the connection is lost. */
+    /** Emits the rows of a query as fast as they are requested. Fails if the connection is lost after the first row. */
     public Flux<Row> rows(Statement statement) {
-        return onConnection(new Operation.Query(stored(statement)), Operation.Rows.class)
+        Operation query = new Operation.Query(stored(statement));
+        return Flux.defer(() -> new Retries().run(connectionFor(query), open -> {
+                    AtomicBoolean begun = new AtomicBoolean();
+                    return ResultStream.of(open, query, Operation.Rows.class)
+                            .doOnNext(part -> begun.set(true))
+                            .onErrorMap(
+                                    e -> e instanceof DisconnectedException && begun.get(),
+                                    e -> new CorrosionException(
+                                            e.getMessage() + ": the result is incomplete, run the query again", e));
+                }))
                 .timeout(Mono.delay(link.requestTimeout()))
+                .onErrorMap(TimeoutException.class, e -> noAnswer(link.requestTimeout(), e))
                 .publishOn(Schedulers.boundedElastic(), 4)
                 .concatMapIterable(Operation.Rows::rows, 1);
     }
@@ -259,14 +270,14 @@ public final class CorrosionClient implements Corrosion {
         Operation.Updates follow = new Operation.Updates(table);
         TableUpdate missed = new TableUpdate(table, TableUpdate.Type.ANY, List.of(), null, 0);
         return delivery.of(Flux.defer(() -> {
-            boolean[] again = {false};
-            return Flux.defer(() -> {
-                        Flux<TableUpdate> updates = onConnection(follow, TableUpdate.class);
-                        boolean hasMissed = again[0];
-                        again[0] = true;
-                        return hasMissed ? updates.startWith(missed) : updates;
-                    })
-                    .retryWhen(Retry.indefinitely().filter(DisconnectedException.class::isInstance));
+            // ANY follows the call, so that a subscriber that then reads the table misses nothing.
+            AtomicBoolean late = new AtomicBoolean();
+            return link.caughtUp()
+                    .flatMapMany(open -> ResultStream.of(open, follow, TableUpdate.class)
+                            .doOnNext(update -> link.seen().add(update.actor(), update.version()))
+                            .mergeWith(late.getAndSet(true) ? Mono.just(missed) : Mono.empty()))
+                    .retryWhen(Retries.whenDisconnected())
+                    .mergeWith(Mono.fromRunnable(() -> late.set(true)));
         }));
     }
 
@@ -277,13 +288,18 @@ public final class CorrosionClient implements Corrosion {
 
     @Override
     public Flux<List<Row>> live(Statement statement) {
-        return delivery.of(stream(new Operation.Live(stored(statement)), Operation.Rows.class)
+        return delivery.latest(stream(new Operation.Live(stored(statement)), Operation.Rows.class)
+                .doOnNext(result -> {
+                    if (result.versions() != null) {
+                        result.versions().forEach(link.seen()::add);
+                    }
+                })
                 .map(Operation.Rows::rows));
     }
 
     @Override
     public Flux<List<Member>> members() {
-        return delivery.of(
+        return delivery.latest(
                 stream(new Operation.Members(), Operation.MemberList.class).map(Operation.MemberList::members));
     }
 
@@ -306,7 +322,9 @@ public final class CorrosionClient implements Corrosion {
     public Backup backup(Path target, BackupProgress progress) {
         try (BackupFile file = BackupFile.create(target, progress)) {
             return get(
-                    onConnection(new Operation.Backup(), Operation.BackupPart.class)
+                    link.requireConnection()
+                            .flatMapMany(
+                                    open -> ResultStream.of(open, new Operation.Backup(), Operation.BackupPart.class))
                             .publishOn(Schedulers.boundedElastic(), BACKUP_PARTS)
                             .doOnNext(file::add)
                             .then(Mono.fromSupplier(file::complete)),
@@ -334,29 +352,34 @@ public final class CorrosionClient implements Corrosion {
     }
 
     <T> T one(Operation operation, Class<T> type) {
-        return get(Retries.bounded(onConnection(operation, type)).next());
+        return get(stream(operation, type).next());
     }
 
     <T> List<T> all(Operation operation, Class<T> type) {
-        return get(Retries.bounded(onConnection(operation, type).collectList().flux())
+        return get(new Retries()
+                .run(connectionFor(operation), open -> ResultStream.of(open, operation, type)
+                        .collectList()
+                        .flux())
                 .next());
     }
 
     /** Executes an operation that may be repeated on a new connection. */
     private <T> Flux<T> stream(Operation operation, Class<T> type) {
-        return onConnection(operation, type)
-                .retryWhen(Retry.indefinitely().filter(DisconnectedException.class::isInstance));
+        return Flux.defer(() -> {
+            Retries retries = new Retries();
+            return retries.run(connectionFor(operation), open -> ResultStream.of(open, operation, type)
+                    .doOnNext(result -> retries.answered()));
+        });
     }
 
     /** Endless operations complete when the client is closed; others fail. */
-    private <T> Flux<T> onConnection(Operation operation, Class<T> type) {
-        Mono<AgentConnection> connection = operation.isEndless() ? link.connection() : link.requireConnection();
+    private Mono<AgentConnection> connectionFor(Operation operation) {
         if (operation instanceof Operation.Query) {
-            connection = connection.flatMap(link::caughtUp);
+            return link.withOwnWrites();
         } else if (operation instanceof Operation.Live) {
-            connection = connection.flatMap(open -> link.caughtUp(open).onErrorReturn(open));
+            return link.caughtUp();
         }
-        return connection.flatMapMany(open -> ResultStream.of(open, operation, type));
+        return operation.isEndless() ? link.connection() : link.requireConnection();
     }
 
     private <T> T get(Mono<T> result) {
@@ -379,14 +402,18 @@ public final class CorrosionClient implements Corrosion {
             }
             throw new CorrosionException(String.valueOf(e.getMessage()), e);
         } catch (TimeoutException e) {
-            throw new CorrosionException(
-                    link.state().problem().orElse("no answer from the agent within " + timeout.toMillis() + " ms"), e);
+            throw noAnswer(timeout, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CorrosionException("interrupted while waiting for an agent", e);
         } finally {
             future.cancel(false);
         }
+    }
+
+    private CorrosionException noAnswer(Duration timeout, TimeoutException cause) {
+        return new CorrosionException(
+                link.state().problem().orElse("no answer from the agent within " + timeout.toMillis() + " ms"), cause);
     }
 
     private <T> T await(CompletableFuture<T> result, long millis)

@@ -22,6 +22,11 @@ final class Delivery {
         return thread;
     }));
 
+    /** For results that replace each other: the agent keeps the latest one until the subscriber is ready. */
+    <T> Flux<T> latest(Flux<T> results) {
+        return results.publishOn(scheduler, 1);
+    }
+
     <T> Flux<T> of(Flux<T> events) {
         return events.publishOn(scheduler, PREFETCH);
     }

@@ -2,8 +2,6 @@ package dev.corrosion.client;
 
 import dev.corrosion.Row;
 import dev.corrosion.SubscriptionEvent;
-import dev.corrosion.SubscriptionEvent.Columns;
-import dev.corrosion.SubscriptionEvent.EndOfQuery;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import java.util.ArrayDeque;
@@ -13,61 +11,76 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** Result that is received a second time, to find out what has changed in between. */
+/** Finds out what has changed in a result that is received a second time. */
 final class RepeatedResult {
+    private record Difference(
+            SubscriptionEvent.Type type,
+            long id,
+            Row row,
+            @Nullable Row old) {}
 
-    private final Columns columns;
-    private final Map<Long, Row> rows = new LinkedHashMap<>();
-
-    RepeatedResult(Columns columns) {
-        this.columns = columns;
-    }
-
-    void add(RowSnapshot snapshot) {
-        rows.put(snapshot.rowId(), snapshot.row());
-    }
+    private RepeatedResult() {}
 
     /**
-     * Updates the known result and returns the difference: deletes and inserts as one step, after the columns with the new ID of
-     * the subscription. If the subscriber has not received the first result completely, the difference completes it.
+     * Updates the known result and returns the difference as one step: deletes, updates, inserts.
+     *
+     * @param key columns that identify a row; null if there are none
      */
-    List<SubscriptionEvent> compareWith(KnownResult known, EndOfQuery end) {
-        Map<Row, Deque<Long>> unchanged = new HashMap<>();
-        known.rows().forEach((id, row) -> unchanged
-                .computeIfAbsent(row, first -> new ArrayDeque<>())
-                .add(id));
+    static List<SubscriptionEvent> compare(
+            KnownResult known, List<RowSnapshot> rows, @Nullable List<Integer> key, long changeId) {
+        Map<Long, Row> left = new LinkedHashMap<>(known.rows());
         known.replaceIds();
-        List<RowSnapshot> added = new ArrayList<>();
-        rows.forEach((agentId, row) -> {
-            Deque<Long> same = unchanged.get(row);
-            if (same == null || same.isEmpty()) {
-                added.add(new RowSnapshot(known.id(agentId), row));
-            } else {
-                known.assign(agentId, same.remove());
+        List<RowSnapshot> changed = match(known, left, rows, row -> row);
+        List<RowSnapshot> added = key == null ? changed : match(known, left, changed, row -> keyOf(row, key));
+        List<Difference> differences = new ArrayList<>();
+        left.forEach((id, row) -> differences.add(new Difference(SubscriptionEvent.Type.DELETE, id, row, null)));
+        known.rows().keySet().removeAll(left.keySet());
+        for (RowSnapshot row : changed) {
+            long id = known.id(row.rowId());
+            Row old = known.rows().put(id, row.row());
+            if (old != null) {
+                differences.add(new Difference(SubscriptionEvent.Type.UPDATE, id, row.row(), old));
             }
-        });
-        List<SubscriptionEvent> events = new ArrayList<>(List.of(columns));
-        if (!known.isComplete()) {
-            events.addAll(added);
-            events.add(end);
         }
-        List<RowSnapshot> removed = new ArrayList<>();
-        unchanged.forEach((row, ids) -> ids.forEach(id -> removed.add(new RowSnapshot(id, row))));
-        List<RowSnapshot> inserted = known.isComplete() ? added : List.of();
-        int remaining = removed.size() + inserted.size();
-        for (RowSnapshot row : removed) {
-            known.rows().remove(row.rowId());
-            events.add(change(SubscriptionEvent.Type.DELETE, row, end, --remaining == 0));
+        added.forEach(row ->
+                differences.add(new Difference(SubscriptionEvent.Type.INSERT, known.id(row.rowId()), row.row(), null)));
+        List<SubscriptionEvent> events = new ArrayList<>();
+        for (Difference one : differences) {
+            boolean last = events.size() == differences.size() - 1;
+            events.add(new RowChange(one.type(), one.id(), one.row(), one.old(), changeId, null, 0, last));
         }
-        for (RowSnapshot row : inserted) {
-            events.add(change(SubscriptionEvent.Type.INSERT, row, end, --remaining == 0));
-        }
-        added.forEach(row -> known.rows().put(row.rowId(), row.row()));
         return events;
     }
 
-    private static RowChange change(SubscriptionEvent.Type type, RowSnapshot row, EndOfQuery end, boolean last) {
-        return new RowChange(type, row.rowId(), row.row(), null, end.changeId(), null, 0, last);
+    /** Gives rows the IDs of those in {@code left} with the same identity, which are removed there. Returns the other rows. */
+    private static List<RowSnapshot> match(
+            KnownResult known, Map<Long, Row> left, List<RowSnapshot> rows, Function<Row, Row> identity) {
+        Map<Row, Deque<Long>> ids = new HashMap<>();
+        left.forEach((id, row) -> ids.computeIfAbsent(identity.apply(row), first -> new ArrayDeque<>(1))
+                .add(id));
+        List<RowSnapshot> others = new ArrayList<>();
+        for (RowSnapshot row : rows) {
+            Deque<Long> same = ids.get(identity.apply(row.row()));
+            Long id = same == null ? null : same.poll();
+            if (id == null) {
+                others.add(row);
+            } else {
+                known.assign(row.rowId(), id);
+                left.remove(id);
+            }
+        }
+        return others;
+    }
+
+    /** Returns the row with NULL in all other columns. Rows of agents with different columns never match. */
+    private static Row keyOf(Row row, List<Integer> key) {
+        @Nullable Object[] values = new @Nullable Object[row.columns().size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = key.contains(i) ? row.get(i) : null;
+        }
+        return Row.of(row.columns(), values);
     }
 }

@@ -9,6 +9,7 @@ import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionOptions.Position;
+import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.client.protocol.Operation;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.publisher.Signal;
 import reactor.util.retry.Retry;
 
@@ -38,10 +40,15 @@ final class ResumingSubscription {
 
     private UUID subscription = new UUID(0, 0);
     private boolean begun;
-    private int lostBeforeResult;
+    private final Retries retries = new Retries();
 
-    /** Result that is being received again. */
-    private @Nullable RepeatedResult repeated;
+    /** Result that is being received. It is emitted only as a whole, since the next agent may have another one. */
+    private final List<RowSnapshot> arriving = new ArrayList<>();
+
+    /** Columns that wait for the first event with a change ID of their subscription. */
+    private @Nullable Columns unannounced;
+
+    private @Nullable List<Integer> key;
 
     private ResumingSubscription(AgentLink link, Statement statement, SubscriptionOptions options) {
         this.link = link;
@@ -55,44 +62,60 @@ final class ResumingSubscription {
     }
 
     private Flux<SubscriptionEvent> events() {
-        return Flux.defer(() -> link.connection()
-                        .flatMap(open -> link.caughtUp(open).onErrorReturn(open))
-                        .flatMapMany(connection -> ResultStream.of(
-                                connection,
-                                new Operation.Subscribe(statement, currentOptions()),
-                                SubscriptionEvent.class)))
+        return retries.run(link.caughtUp(), open -> learnKey(open).thenMany(eventsOn(open)))
+                .retryWhen(Retry.indefinitely().filter(this::canCompare));
+    }
+
+    private Mono<Void> learnKey(AgentConnection connection) {
+        return position != null || !known.isComplete()
+                ? Mono.empty()
+                : ResultStream.of(connection, new Operation.Explain(statement), SubscriptionPlan.class)
+                        .doOnNext(plan ->
+                                key = plan.key() == null ? null : plan.key().columns())
+                        .then();
+    }
+
+    private Flux<SubscriptionEvent> eventsOn(AgentConnection connection) {
+        incomplete.clear();
+        arriving.clear();
+        return ResultStream.of(
+                        connection, new Operation.Subscribe(statement, currentOptions()), SubscriptionEvent.class)
+                .doOnNext(this::noteVersions)
                 .materialize() // an error must not overtake events that the position already counts
                 .concatMapIterable(signal -> signal.isOnNext()
                         ? translate(Objects.requireNonNull(signal.get())).stream()
                                 .map(Signal::next)
                                 .toList()
                         : List.of(signal))
-                .<SubscriptionEvent>dematerialize()
-                .retryWhen(Retry.indefinitely().filter(this::canContinue));
+                .dematerialize();
+    }
+
+    private void noteVersions(SubscriptionEvent event) {
+        if (event instanceof EndOfQuery end) {
+            end.versions().forEach(link.seen()::add);
+        } else if (event instanceof RowChange change) {
+            link.seen().add(change.actor(), change.version());
+        }
     }
 
     private SubscriptionOptions currentOptions() {
         return begun ? new SubscriptionOptions(options.onLag(), position, null, options.isDurable()) : options;
     }
 
-    private boolean canContinue(Throwable error) {
-        incomplete.clear();
-        repeated = null;
+    private boolean canCompare(Throwable error) {
         if (error instanceof SubscriptionLostException && position != null && known.isComplete()) {
             position = null;
             return true;
         }
-        if (error instanceof DisconnectedException lost && lost.wasSent() && position == null && !known.isComplete()) {
-            return ++lostBeforeResult < 2; // the query may be what ends the agents
-        }
-        return error instanceof DisconnectedException;
+        return false;
     }
 
     private List<SubscriptionEvent> translate(SubscriptionEvent event) {
         if (event instanceof Columns columns) {
             return begin(columns);
         } else if (event instanceof RowSnapshot snapshot) {
-            return row(snapshot);
+            arriving.add(snapshot);
+            return List.of();
         } else if (event instanceof EndOfQuery end) {
             return end(end);
         }
@@ -105,33 +128,45 @@ final class ResumingSubscription {
         List<SubscriptionEvent> transaction =
                 incomplete.stream().<SubscriptionEvent>map(known::apply).toList();
         incomplete.clear();
-        return transaction;
+        return announced(transaction);
     }
 
     private List<SubscriptionEvent> begin(Columns columns) {
+        subscription = columns.subscription();
+        if (position == null) {
+            unannounced = columns;
+            return List.of();
+        }
+        retries.answered();
         boolean first = !begun;
         begun = true;
-        subscription = columns.subscription();
-        if (!first && position == null) {
-            repeated = new RepeatedResult(columns);
-        }
         return first ? List.of(columns) : List.of();
     }
 
-    private List<SubscriptionEvent> row(RowSnapshot snapshot) {
-        if (repeated != null) {
-            repeated.add(snapshot);
-            return List.of();
+    private List<SubscriptionEvent> end(EndOfQuery end) {
+        List<SubscriptionEvent> events;
+        if (known.isComplete()) {
+            events = RepeatedResult.compare(known, arriving, key, end.changeId());
+        } else {
+            arriving.forEach(known::put);
+            known.complete();
+            events = new ArrayList<>(arriving);
+            events.add(end);
         }
-        known.put(snapshot);
-        return List.of(snapshot);
+        arriving.clear();
+        begun = true;
+        retries.answered();
+        position = new Position(subscription, end.changeId());
+        return announced(events);
     }
 
-    private List<SubscriptionEvent> end(EndOfQuery end) {
-        List<SubscriptionEvent> events = repeated == null ? List.of(end) : repeated.compareWith(known, end);
-        repeated = null;
-        known.complete();
-        position = new Position(subscription, end.changeId());
-        return events;
+    private List<SubscriptionEvent> announced(List<SubscriptionEvent> events) {
+        if (unannounced == null || events.isEmpty()) {
+            return events;
+        }
+        List<SubscriptionEvent> all = new ArrayList<>(List.of(unannounced));
+        all.addAll(events);
+        unannounced = null;
+        return all;
     }
 }

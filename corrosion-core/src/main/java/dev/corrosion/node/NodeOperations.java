@@ -9,6 +9,7 @@ import dev.corrosion.TableStatus;
 import dev.corrosion.node.members.SeedResolver;
 import dev.corrosion.protocol.MemberRecord;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -52,6 +53,11 @@ final class NodeOperations implements Operations {
     @Override
     public void observe(CorrosionObserver observer) {
         parts.context().counters().timings.observe(observer);
+    }
+
+    @Override
+    public Map<ActorId, Long> appliedVersions() {
+        return parts.context().ledger().applied();
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;
 import dev.corrosion.store.ResultBytes;
@@ -100,6 +101,23 @@ public final class QueryEngine {
         }
         return new Evaluation(
                 this, query, analysis, new QueryRun(statements, values, maxRows, maxBytes, new HeapMeter()));
+    }
+
+    /** Describes the plan of a query; fails as {@link #analyze}. */
+    public SubscriptionPlan explain(Connection connection, Statement query) throws SQLException {
+        QueryAnalysis analysis = analyze(connection, query);
+        SubscriptionPlan.Key key;
+        try {
+            key = ResultKey.of(connection, catalog(connection), analysis);
+        } catch (SQLException | NotFollowed e) {
+            key = null; // SQLite does not accept it in parts
+        }
+        return new SubscriptionPlan(
+                analysis.tier(),
+                analysis.reason(),
+                List.copyOf(analysis.readSet().tables()),
+                analysis.columns(),
+                key);
     }
 
     /** Returns the prepared statements of a connection, for other reads on it. */

@@ -15,7 +15,6 @@ import dev.corrosion.TableUpdate;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.query.Evaluation;
-import dev.corrosion.query.QueryAnalysis;
 import dev.corrosion.query.QueryEngine;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.Database;
@@ -214,13 +213,7 @@ public final class Subscriptions implements AutoCloseable {
 
     /** See {@link dev.corrosion.Corrosion#explain}. */
     public SubscriptionPlan explain(Statement statement) {
-        QueryAnalysis analysis =
-                engine.database().read(connection -> engine.queries().analyze(connection, statement));
-        return new SubscriptionPlan(
-                analysis.tier(),
-                analysis.reason(),
-                List.copyOf(analysis.readSet().tables()),
-                analysis.columns());
+        return engine.database().read(connection -> engine.queries().explain(connection, statement));
     }
 
     /** Returns whether changes of this table have to be delivered to subscribers. Any thread. */

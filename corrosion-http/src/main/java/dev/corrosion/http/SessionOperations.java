@@ -1,14 +1,19 @@
 package dev.corrosion.http;
 
 import dev.corrosion.AcknowledgedWrite;
+import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Operations;
+import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.http.AccessToken.Scope;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +25,7 @@ import reactor.core.scheduler.Schedulers;
 final class SessionOperations {
 
     private final AtomicLong spooledBytes = new AtomicLong();
+    private final AtomicReference<Map<ActorId, Long>> sharedVersions = new AtomicReference<>(Map.of());
     private final Corrosion corrosion;
     private final ReadAccess reading;
     private final Workers workers;
@@ -54,15 +60,20 @@ final class SessionOperations {
                     : callForLong(() -> write(caller, write));
         } else if (operation instanceof Operation.Await wait) {
             return callForLong(() -> {
-                caller.require(Scope.READ);
+                if (!caller.scopes().contains(Scope.WRITE)) { // a writer waits for its own transactions
+                    caller.require(Scope.READ);
+                }
                 corrosion.await(wait.actorId(), wait.version(), wait.timeout());
                 return null;
             });
-        } else if (operation instanceof Operation.Tables) {
+        } else if (operation instanceof Operation.Tables count) {
             return call(() -> {
                         caller.require(Scope.READ);
                         requireAllTables(caller);
-                        return corrosion.operations().tables();
+                        return count.name() == null
+                                ? corrosion.operations().tables()
+                                : corrosion.operations().table(count.name()).stream()
+                                        .toList();
                     })
                     .flatMapIterable(tables -> tables);
         } else if (operation instanceof Operation.Subscribe subscribe) {
@@ -73,13 +84,16 @@ final class SessionOperations {
         } else if (operation instanceof Operation.Live live) {
             return endless(() -> {
                 reading.require(caller, live.statement());
-                return corrosion.live(live.statement()).map(Operation.Rows::new);
+                return withVersions(corrosion.live(live.statement()));
             });
         } else if (operation instanceof Operation.Updates updates) {
-            return endless(() -> {
-                caller.requireRead(updates.table());
-                return corrosion.updates(updates.table());
-            });
+            return Flux.defer(
+                    () -> { // on this thread, so that it reports the client's next transaction
+                        caller.requireRead(updates.table());
+                        return corrosion
+                                .updates(updates.table())
+                                .concatWith(Flux.error(UnfinishedStreamException::new));
+                    });
         } else if (operation instanceof Operation.Members) {
             return endless(() -> {
                 caller.require(Scope.READ);
@@ -93,6 +107,18 @@ final class SessionOperations {
             });
         }
         return call(() -> single(caller, operation));
+    }
+
+    /** Tells the client what its next agent must have, so that the results do not go back in time. */
+    private Flux<Operation.Rows> withVersions(Flux<List<Row>> results) {
+        AtomicReference<Map<ActorId, Long>> sent = new AtomicReference<>(Map.of());
+        return results.map(rows -> {
+            Map<ActorId, Long> applied = corrosion.operations().appliedVersions();
+            Map<ActorId, Long> now = sharedVersions.updateAndGet(shared -> shared.equals(applied) ? shared : applied);
+            Map<ActorId, Long> changed = new HashMap<>(now);
+            sent.getAndSet(now).forEach(changed::remove);
+            return new Operation.Rows(rows, changed);
+        });
     }
 
     /** Runs a task that may block. */

@@ -38,6 +38,7 @@ final class JsonTypes {
         KNOWN.put(long.class, new NumberType<>(0L, JsonGenerator::writeNumber, JsonParser::getLongValue));
         KNOWN.put(Long.class, new NumberType<>(null, JsonGenerator::writeNumber, JsonParser::getLongValue));
         KNOWN.put(int.class, new NumberType<>(0, JsonGenerator::writeNumber, JsonParser::getIntValue));
+        KNOWN.put(Integer.class, new NumberType<>(null, JsonGenerator::writeNumber, JsonParser::getIntValue));
         KNOWN.put(boolean.class, new BooleanType());
         KNOWN.put(double.class, new DoubleType());
         KNOWN.put(OptionalLong.class, new OptionalLongType());

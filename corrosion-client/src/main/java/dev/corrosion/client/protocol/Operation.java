@@ -15,6 +15,7 @@ import dev.corrosion.TableStatus;
 import dev.corrosion.TableUpdate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -101,8 +102,12 @@ public sealed interface Operation {
         }
     }
 
-    /** Counts the rows of all tables. */
-    record Tables() implements Operation {
+    /** Counts the rows of all tables, or of the named one with its digest. */
+    record Tables(@Nullable String name) implements Operation {
+        public Tables() {
+            this(null);
+        }
+
         @Override
         public Class<?> resultType() {
             return TableStatus.class;
@@ -164,8 +169,20 @@ public sealed interface Operation {
         }
     }
 
-    /** Rows of a result. */
-    record Rows(List<Row> rows) {}
+    /**
+     * Rows of a result.
+     *
+     * @param versions of {@link Live}: the {@linkplain Operations#appliedVersions applied versions} that differ from those of the previous result; null for none
+     */
+    record Rows(List<Row> rows, @Nullable Map<ActorId, Long> versions) {
+        public Rows {
+            versions = versions == null || versions.isEmpty() ? null : versions;
+        }
+
+        public Rows(List<Row> rows) {
+            this(rows, null);
+        }
+    }
 
     /** All members except the agent's node. */
     record MemberList(List<Member> members) {}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
@@ -87,9 +88,26 @@ class BrokenSessionTests {
         relay.thenCutAfter = 20_000;
         relay.cutAfter.set(20_000);
         assertThatThrownBy(() -> client.query(ALL)).hasMessageContaining("not sent again");
-        assertThat(relay.cuts).hasValue(2);
+        assertThat(relay.cuts).hasValue(10);
         assertThatThrownBy(() -> client.subscribe(ALL).blockLast()).hasMessageContaining("lost the connection");
-        assertThat(relay.cuts).hasValue(4);
+        assertThat(relay.cuts).hasValue(20);
+        assertThatThrownBy(() -> client.live(ALL).blockLast(Duration.ofMinutes(1)))
+                .hasMessageContaining("not sent again");
+        assertThat(relay.cuts).hasValue(30);
+    }
+
+    @Test
+    void sparesTheThirdAgent(@TempDir Path second, @TempDir Path third) throws IOException {
+        try (TestServer b = TestServer.start(second);
+                TestServer c = TestServer.start(third);
+                Relay toB = new Relay(b.port());
+                CorrosionClient all = connect(120, relay.port(), toB.port(), c.port())) {
+            relay.cutAfter.set(10_000);
+            toB.cutAfter.set(10_000);
+            assertThatThrownBy(() -> all.live(Statement.of("SELECT zeroblob(50000), count(*) FROM todo"))
+                            .blockFirst())
+                    .hasMessageContaining("not sent again");
+        }
     }
 
     @Test
@@ -155,8 +173,11 @@ class BrokenSessionTests {
                 CorrosionClient both = connect(8, relay.port(), lagging.port())) {
             both.write(insert(1, 1));
             relay.close();
-            assertThatThrownBy(() -> both.query(ALL)).isInstanceOf(CorrosionException.class);
-            await().ignoreExceptions().until(() -> both.query(ALL).isEmpty());
+            assertThat(both.live(ALL).blockFirst()).isEmpty(); // the write is given up while no call waits
+            assertThatThrownBy(() -> both.write(insert(2, 2)))
+                    .isInstanceOf(AwaitTimeoutException.class)
+                    .hasMessageContaining("what this client wrote");
+            assertThat(both.query(ALL)).isEmpty();
         }
     }
 

@@ -159,7 +159,8 @@ class ClientSessionTests {
     @Test
     void comparesTheResultOfAnotherAgent(@TempDir Path other) {
         try (TestServer second = TestServer.start(other);
-                CorrosionClient both = CorrosionClient.connect(options(agent.port(), second.port()))) {
+                CorrosionClient both = CorrosionClient.connect(options(agent.port(), second.port())
+                        .withTimeouts(Duration.ofMinutes(2), Duration.ofSeconds(2)))) {
             agent.corrosion.write(insert(1, "same"), insert(2, "removed"));
             second.corrosion.write(insert(3, "added"), insert(1, "same"));
             ConcurrentLinkedQueue<SubscriptionEvent> events = new ConcurrentLinkedQueue<>();

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -13,6 +15,15 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Relay implements AutoCloseable {
     /** Bytes of the agent that pass until the next cut. */
     final AtomicLong cutAfter = new AtomicLong(Long.MAX_VALUE);
+
+    /** The same for the bytes of the client. */
+    final AtomicLong cutRequestsAfter = new AtomicLong(Long.MAX_VALUE);
+
+    /** Whether the next cut leaves the connection open and silent. */
+    final AtomicBoolean silently = new AtomicBoolean();
+
+    /** Whether the client has asked to wait for a version. */
+    volatile boolean awaited;
 
     final AtomicInteger cuts = new AtomicInteger();
     volatile long thenCutAfter = Long.MAX_VALUE;
@@ -34,8 +45,10 @@ final class Relay implements AutoCloseable {
                     continue;
                 }
                 Socket agent = new Socket(server.getInetAddress(), target);
+                client.setTcpNoDelay(true);
+                agent.setTcpNoDelay(true);
                 sockets.addAll(List.of(client, agent));
-                start(() -> copy(client, agent, new AtomicLong(Long.MAX_VALUE)));
+                start(() -> copy(client, agent, cutRequestsAfter));
                 start(() -> copy(agent, client, cutAfter));
             }
         });
@@ -54,19 +67,29 @@ final class Relay implements AutoCloseable {
 
     private void copy(Socket from, Socket to, AtomicLong allowed) throws IOException {
         byte[] bytes = new byte[8192];
-        int count;
-        while ((count = from.getInputStream().read(bytes)) > 0 && !stalled) {
-            long left = allowed.getAndAdd(-count);
-            to.getOutputStream().write(bytes, 0, (int) Math.min(left, count));
-            if (left < count) {
-                allowed.set(thenCutAfter);
-                cuts.incrementAndGet();
-                break;
+        boolean silent = false;
+        try {
+            int count;
+            while ((count = from.getInputStream().read(bytes)) > 0 && !stalled) {
+                if (new String(bytes, 0, count, StandardCharsets.ISO_8859_1).contains("\"Await\"")) {
+                    awaited = true;
+                }
+                long left = allowed.getAndAdd(-count);
+                if (left < count) {
+                    allowed.set(thenCutAfter);
+                    cuts.incrementAndGet();
+                    silent = silently.getAndSet(false);
+                }
+                to.getOutputStream().write(bytes, 0, (int) Math.max(0, Math.min(left, count)));
+                if (left < count) {
+                    break;
+                }
             }
-        }
-        if (!stalled) {
-            to.shutdownOutput();
-            from.close();
+        } finally {
+            if (!stalled && !silent) {
+                from.close();
+                to.shutdownOutput();
+            }
         }
     }
 

@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -49,12 +50,28 @@ public final class TestServer implements AutoCloseable {
     }
 
     TestServer(Path directory, HttpApiOptions options, HttpServerOptions server, SubscriptionLimits limits) {
-        this.corrosion = Corrosion.open(CorrosionOptions.builder()
+        this(node(directory).subscriptions(limits), options, server);
+    }
+
+    /** Starts another member of this node's cluster. */
+    TestServer startPeer(Path directory) {
+        return new TestServer(
+                node(directory)
+                        .bootstrap(List.of(
+                                "127.0.0.1:" + corrosion.status().address().getPort())),
+                HttpApiOptions.DEFAULT,
+                HttpServerOptions.of("127.0.0.1", 0));
+    }
+
+    private static CorrosionOptions.Builder node(Path directory) {
+        return CorrosionOptions.builder()
                 .database(directory.resolve("node.db"))
                 .schema(SCHEMA)
-                .subscriptions(limits)
-                .port(0)
-                .build());
+                .port(0);
+    }
+
+    private TestServer(CorrosionOptions.Builder node, HttpApiOptions options, HttpServerOptions server) {
+        this.corrosion = Corrosion.open(node.build());
         this.api = new HttpApi(corrosion, options);
         this.server = HttpServer.start(api, server);
     }

@@ -8,6 +8,7 @@ import dev.corrosion.Operations;
 import dev.corrosion.TableStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -41,6 +42,11 @@ final class RestartableOperations implements Operations {
     @Override
     public List<NodeMetric> metrics() {
         return current.get().metrics();
+    }
+
+    @Override
+    public Map<ActorId, Long> appliedVersions() {
+        return current.get().appliedVersions();
     }
 
     @Override
