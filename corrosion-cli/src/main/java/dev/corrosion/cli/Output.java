@@ -5,8 +5,11 @@ import dev.corrosion.Row;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Model.CommandSpec;
@@ -18,6 +21,9 @@ final class Output {
 
     /** Widest cell of a table for people. */
     private static final int MAX_WIDTH = 80;
+
+    /** Rows that decide the widths of a table. Further ones are printed as they come. */
+    private static final int MEASURED_ROWS = 10_000;
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec spec;
@@ -51,14 +57,30 @@ final class Output {
         return Objects.requireNonNull(spec).commandLine().getErr();
     }
 
+    /** Prints the rows of a query as they arrive. */
+    void printResult(Iterator<Row> rows) {
+        if (rows.hasNext()) {
+            Row first = rows.next();
+            Iterator<Row> all = Stream.iterate(
+                            Optional.of(first),
+                            Optional::isPresent,
+                            row -> rows.hasNext() ? Optional.of(rows.next()) : Optional.empty())
+                    .map(Optional::orElseThrow)
+                    .iterator();
+            print(first.columns(), () -> all);
+        } else if (isForPeople()) {
+            out().println("(0 rows)");
+        }
+    }
+
     /** Prints rows with the same columns. */
-    void print(List<String> columns, List<Row> rows) {
+    void print(List<String> columns, Iterable<Row> rows) {
         if (isJson()) {
             rows.forEach(row -> out().println(JsonRows.object(row)));
         } else if (format != null && format.csv) {
             csv(columns, rows);
         } else {
-            table(columns, rows);
+            table(columns, rows.iterator());
         }
         out().flush();
     }
@@ -80,10 +102,12 @@ final class Output {
                 row -> csv.writeRecord(row.values().stream().map(Cells::csv).toList()));
     }
 
-    private void table(List<String> columns, List<Row> rows) {
+    private void table(List<String> columns, Iterator<Row> rows) {
         List<List<String>> lines = new ArrayList<>();
         lines.add(columns.stream().map(Terminal::printable).toList());
-        rows.forEach(row -> lines.add(row.values().stream().map(Output::cell).toList()));
+        while (lines.size() <= MEASURED_ROWS && rows.hasNext()) {
+            lines.add(cells(rows.next()));
+        }
         int[] widths = new int[columns.size()];
         for (List<String> line : lines) {
             for (int i = 0; i < widths.length; i++) {
@@ -96,7 +120,15 @@ final class Output {
                 out().println(line(Arrays.stream(widths).mapToObj("-"::repeat).toList(), widths));
             }
         }
-        out().println(rows.size() == 1 ? "(1 row)" : "(" + rows.size() + " rows)");
+        long count = lines.size() - 1L;
+        for (; rows.hasNext(); count++) {
+            out().println(line(cells(rows.next()), widths));
+        }
+        out().println(count == 1 ? "(1 row)" : "(" + count + " rows)");
+    }
+
+    private static List<String> cells(Row row) {
+        return row.values().stream().map(Output::cell).toList();
     }
 
     private static String cell(@Nullable Object value) {
@@ -110,7 +142,7 @@ final class Output {
             String cell = cells.get(i);
             line.append(cell);
             if (i < widths.length - 1) {
-                line.append(" ".repeat(widths[i] - Terminal.width(cell) + 2));
+                line.append(" ".repeat(Math.max(0, widths[i] - Terminal.width(cell)) + 2));
             }
         }
         return line.toString().stripTrailing();

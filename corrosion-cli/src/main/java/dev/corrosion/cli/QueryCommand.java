@@ -1,9 +1,7 @@
 package dev.corrosion.cli;
 
-import dev.corrosion.Row;
 import dev.corrosion.client.CorrosionClient;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,21 +28,13 @@ final class QueryCommand extends AgentCommand {
         if (file == null) {
             return super.call();
         }
-        print(DatabaseFile.query(file, sql.statement()));
+        output.printResult(DatabaseFile.query(file, sql.statement()).iterator());
         return SUCCESS;
     }
 
     @Override
     int run(CorrosionClient client) throws Exception {
-        print(client.query(sql.statement()));
+        output.printResult(client.rows(sql.statement()).toIterable().iterator());
         return SUCCESS;
-    }
-
-    private void print(List<Row> rows) {
-        if (!rows.isEmpty()) {
-            output.print(rows.get(0).columns(), rows);
-        } else if (output.isForPeople()) {
-            output.out().println("(0 rows)");
-        }
     }
 }
