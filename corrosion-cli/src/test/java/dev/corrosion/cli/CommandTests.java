@@ -13,9 +13,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-
-
-
 /** Runs commands against a node, as an operator does. */
 @NullUnmarked
 class CommandTests {
@@ -35,12 +32,14 @@ class CommandTests {
         agent.close();
     }
 
-    @Test void printsRowsBeyondThoseThatDecideTheWidths() {
-String numbers = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10001) SELECT iif(i > 10000, 'much wider', 'x') AS a, i FROM n";
-assertThat(agent.run("query", numbers).out()).endsWith("x  10000\nmuch wider  10001\n(10001 rows)\n");
-}
+    @Test
+    void printsRowsBeyondThoseThatDecideTheWidths() {
+        String numbers =
+                "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10001) SELECT iif(i > 10000, 'much wider', 'x') AS a, i FROM n";
+        assertThat(agent.run("query", numbers).out()).endsWith("x  10000\nmuch wider  10001\n(10001 rows)\n");
+    }
 
-@Test
+    @Test
     void printsRowsForPeopleAndPrograms() {
         agent.write(
                 "INSERT INTO todo VALUES (1, 'a \"b\"', 1.5, x'00ff'), (2, 'line' || char(10) || char(27) || '[2J', NULL, NULL)");

@@ -57,7 +57,8 @@ final class NodeOperations implements Operations {
 
     @Override
     public Map<ActorId, Long> appliedVersions() {
-        return parts.context().ledger().applied();
+        return NodeSubscriptions.applied(
+                parts.context().replica(), parts.context().ledger());
     }
 
     @Override

@@ -82,7 +82,7 @@ final class NodeSubscriptions {
     }
 
     /** Returns the applied versions, including local ones that are not on disk yet, since snapshots contain them. */
-    private static Map<ActorId, Long> applied(Replica replica, Ledger ledger) {
+    static Map<ActorId, Long> applied(Replica replica, Ledger ledger) {
         Heads applied = ledger.applied();
         long version = replica.version();
         return version == 0 ? applied : applied.join(Map.of(replica.actorId(), version));

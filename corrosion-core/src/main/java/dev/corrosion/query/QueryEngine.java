@@ -2,9 +2,9 @@ package dev.corrosion.query;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.SqlTokenizer;
-import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;
 import dev.corrosion.store.ResultBytes;

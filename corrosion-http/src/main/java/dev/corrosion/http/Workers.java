@@ -7,6 +7,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -40,12 +42,13 @@ final class Workers implements AutoCloseable {
     <T> Mono<T> call(Callable<T> task) {
         return Mono.create(sink -> {
             try {
-                AtomicInteger cancelled = new AtomicInteger();
-                sink.onCancel(cancelled::incrementAndGet);
+                AtomicReference<@Nullable Callable<T>> waiting = new AtomicReference<>(task);
+                sink.onCancel(() -> waiting.set(null)); // frees its statements
                 executor.execute(() -> {
-                    if (cancelled.get() == 0) {
+                    Callable<T> due = waiting.get();
+                    if (due != null) {
                         try {
-                            sink.success(task.call());
+                            sink.success(due.call());
                         } catch (Throwable e) { // the subscriber must be notified of any error
                             sink.error(e);
                         }

@@ -107,9 +107,9 @@ abstract class CorrosionContract {
 
     void converge() {
         until(() -> first.corrosion
-                .status()
-                .versions()
-                .equals(second.corrosion.status().versions()));
+                .operations()
+                .appliedVersions()
+                .equals(second.corrosion.operations().appliedVersions()));
     }
 
     static void until(Callable<Boolean> condition) {

@@ -105,6 +105,7 @@ final class Relay implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        refusing = true; // a blocked accept may still return a connection
         server.close();
         disconnect();
     }
