@@ -38,6 +38,9 @@ final class SessionHandler extends SimpleChannelInboundHandler<ByteBuf> implemen
     /** Bytes at the start of a call that contain its id. */
     private static final int HEAD = 128;
 
+    /** Heap for the objects of a decoded value, however short it is. */
+    private static final int VALUE_BYTES = 80;
+
     /** Bytes that wait for a slow client before its operations pause, and until they continue. */
     private static final WriteBufferWaterMark WAITING = new WriteBufferWaterMark(32 << 10, 128 << 10);
 
@@ -48,6 +51,10 @@ final class SessionHandler extends SimpleChannelInboundHandler<ByteBuf> implemen
 
     private final Connections connections;
     private final Channel channel;
+
+    /** Kept, so that many small calls add up. */
+    private final HeapMeter meter = new HeapMeter();
+
     private @Nullable ClientSession session;
 
     private SessionHandler(Connections connections, Channel channel) {
@@ -95,12 +102,28 @@ final class SessionHandler extends SimpleChannelInboundHandler<ByteBuf> implemen
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf line) {
-        try (HeapMeter meter = new HeapMeter()) {
-            meter.reserve((long) RequestBody.DECODING * line.readableBytes());
+        try (meter) {
+            if (line.readableBytes() > HEAD) { // pings and demands are never refused
+                meter.reserve(heapFor(line));
+            }
             session().receive(ByteBufUtil.getBytes(line));
         } catch (HeapFullException e) {
             session().refuse(ByteBufUtil.getBytes(line, line.readerIndex(), Math.min(HEAD, line.readableBytes())), e);
         }
+    }
+
+    /** Estimates the heap for decoding a message. */
+    static long heapFor(ByteBuf line) {
+        long values = 0;
+        boolean quoted = false;
+        boolean escaped = false;
+        for (int i = line.readerIndex(); i < line.writerIndex(); i++) {
+            byte next = line.getByte(i);
+            quoted ^= next == '"' && !escaped;
+            escaped = next == '\\' && !escaped;
+            values += next == ',' && !quoted ? 1 : 0;
+        }
+        return (long) RequestBody.DECODING * line.readableBytes() + values * VALUE_BYTES;
     }
 
     @Override

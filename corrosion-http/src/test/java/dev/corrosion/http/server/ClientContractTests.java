@@ -1,17 +1,31 @@
 package dev.corrosion.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.doThrow;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.spy;
 
+import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Corrosion;
+import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.EndOfQuery;
 import dev.corrosion.SubscriptionEvent.RowChange;
+import dev.corrosion.WriteResult;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.http.HttpApi;
+import dev.corrosion.http.HttpApiOptions;
 import java.io.IOException;
 import java.sql.Connection;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -122,6 +136,33 @@ class ClientContractTests extends CorrosionContract {
     void reportsAnUpdateAsAnUpdate(String sql) throws IOException {
         assertThat(changesAfterFailOver(sql, "UPDATE todo SET title = 'new' WHERE id = 7"))
                 .containsExactly(SubscriptionEvent.Type.UPDATE);
+    }
+
+    @Test
+    void waitsForAnEarlierWriteThatALaterOneHasOvertaken() throws IOException {
+        WriteResult earlier = subject.write(insert(301, 301));
+        WriteResult later = subject.write(insert(302, 302));
+        converge();
+        Corrosion gapped = mock(Corrosion.class, delegatesTo(second.corrosion));
+        NodeStatus status = spy(second.corrosion.status());
+        doReturn(Map.of(
+                        later.actorId(),
+                        new NodeStatus.Versions(
+                                later.version(),
+                                List.of(new NodeStatus.Range(earlier.version(), earlier.version())),
+                                List.of())))
+                .when(status)
+                .versions();
+        doReturn(status).when(gapped).status();
+        doThrow(new AwaitTimeoutException("still a gap"))
+                .when(gapped)
+                .await(eq(earlier.actorId()), eq(earlier.version()), any());
+        try (HttpApi api = new HttpApi(gapped, HttpApiOptions.DEFAULT);
+                HttpServer server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0))) {
+            toSecond.target = server.address().getPort();
+            toFirst.close();
+            assertThatThrownBy(() -> subject.query(ALL)).hasMessageContaining("still a gap");
+        }
     }
 
     @Test

@@ -27,6 +27,7 @@ final class Relay implements AutoCloseable {
 
     final AtomicInteger cuts = new AtomicInteger();
     volatile long thenCutAfter = Long.MAX_VALUE;
+    volatile int target;
     volatile boolean refusing;
     volatile boolean stalled;
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -36,7 +37,8 @@ final class Relay implements AutoCloseable {
         void run() throws IOException;
     }
 
-    Relay(int target) throws IOException {
+    Relay(int port) throws IOException {
+        target = port;
         start(() -> {
             while (true) {
                 Socket client = server.accept();
