@@ -34,12 +34,15 @@ class ModuleDependenciesTests {
             Map.entry(
                     "spring",
                     Set.of(
+                            "dev.corrosion.client.diagnosis",
                             "dev.corrosion.client",
                             "dev.corrosion.client.protocol.SessionCodec",
                             "dev.corrosion.delivery")),
             Map.entry(
                     "http",
-                    Set.of("dev.corrosion.memory",
+                    Set.of(
+                            "dev.corrosion.client.diagnosis",
+                            "dev.corrosion.memory",
                             "dev.corrosion.client.protocol",
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.autoconfigure",
@@ -53,11 +56,13 @@ class ModuleDependenciesTests {
                             "dev.corrosion.client",
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.autoconfigure",
-                            "dev.corrosion.http")),
+                            "dev.corrosion.http",
+                            "dev.corrosion.store.OverloadedException")),
             Map.entry("config", Set.of("dev.corrosion.spring", "dev.corrosion.spring.autoconfigure")),
             Map.entry(
                     "console",
                     Set.of(
+                            "dev.corrosion.client.diagnosis",
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.http",
                             "dev.corrosion.http.autoconfigure",
@@ -65,7 +70,8 @@ class ModuleDependenciesTests {
                             "dev.corrosion.spring")),
             Map.entry(
                     "postgres",
-                    Set.of("dev.corrosion.memory",
+                    Set.of(
+                            "dev.corrosion.memory",
                             "dev.corrosion.http",
                             "dev.corrosion.http.autoconfigure",
                             "dev.corrosion.spring.autoconfigure",
@@ -77,7 +83,8 @@ class ModuleDependenciesTests {
                     Set.of("dev.corrosion.discovery", "dev.corrosion.discovery.autoconfigure", "dev.corrosion.spring")),
             Map.entry(
                     "agent",
-                    Set.of("dev.corrosion.memory",
+                    Set.of(
+                            "dev.corrosion.memory",
                             "dev.corrosion.spring.actuate",
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.http",
@@ -87,7 +94,13 @@ class ModuleDependenciesTests {
                             "dev.corrosion.console.autoconfigure",
                             "dev.corrosion.postgres.autoconfigure",
                             "dev.corrosion.dns.autoconfigure")),
-            Map.entry("cli", Set.of("dev.corrosion.client", "dev.corrosion.sql.SqlValues", "dev.corrosion.tls")),
+            Map.entry(
+                    "cli",
+                    Set.of(
+                            "dev.corrosion.client.diagnosis",
+                            "dev.corrosion.client",
+                            "dev.corrosion.sql.SqlValues",
+                            "dev.corrosion.tls")),
             Map.entry(
                     "test",
                     Set.of(
