@@ -12,8 +12,6 @@ import dev.corrosion.transport.identity.ClusterAuthority;
 import dev.corrosion.transport.identity.NodeIdentity;
 import dev.corrosion.transport.identity.Revocations;
 import dev.corrosion.transport.network.AdvertisedHost;
-import dev.corrosion.transport.network.MachineNetwork;
-import dev.corrosion.transport.network.NetworkAddress;
 import dev.corrosion.transport.quic.QuicOptions;
 import dev.corrosion.transport.quic.QuicTransport;
 import java.net.BindException;
@@ -63,14 +61,10 @@ final class ClusterTransport {
     private static AdvertisedHost advertised(CorrosionOptions options, ClusterBinding binding) {
         CorrosionOptions.Cluster cluster = options.cluster();
         AdvertisedHost configured = AdvertisedHost.of(cluster.advertisedHost());
-        if (!configured.isChosen(binding.address().getAddress())) {
-            return configured;
-        }
-        if (cluster.networks().isEmpty()) {
-            return configured.among(seeds(options));
-        }
-        InetAddress address = NetworkAddress.choose(new MachineNetwork(), cluster.networks(), () -> seeds(options));
-        return AdvertisedHost.of(address.getHostAddress());
+        boolean bindsInNetwork = cluster.host() == null && !cluster.networks().isEmpty();
+        return bindsInNetwork || configured.isChosen(binding.address().getAddress())
+                ? configured.among(seeds(options)).within(cluster.networks())
+                : configured;
     }
 
     /** Returns the addresses of the seed nodes that can be resolved soon. */

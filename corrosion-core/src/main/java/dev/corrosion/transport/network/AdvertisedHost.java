@@ -1,6 +1,7 @@
 package dev.corrosion.transport.network;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.IpNetwork;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -14,21 +15,50 @@ import org.jspecify.annotations.Nullable;
  *     addresses, the one chosen by {@link ReachableAddress}
  * @param nodes known addresses of nodes, which influence the choice
  * @param network network of this machine
+ * @param networks networks of the cluster, best first, in which the node follows the address of this machine
  */
-public record AdvertisedHost(@Nullable String name, List<InetAddress> nodes, LocalNetwork network) {
+public record AdvertisedHost(
+        @Nullable String name, List<InetAddress> nodes, LocalNetwork network, List<IpNetwork> networks) {
 
     public AdvertisedHost {
         nodes = List.copyOf(nodes);
+        networks = List.copyOf(networks);
     }
 
     /** Returns an instance for the network of this machine, without known nodes. */
     public static AdvertisedHost of(@Nullable String name) {
-        return new AdvertisedHost(name, List.of(), new MachineNetwork());
+        return new AdvertisedHost(name, List.of(), new MachineNetwork(), List.of());
     }
 
     /** Returns an instance with other known nodes. */
     public AdvertisedHost among(List<InetAddress> known) {
-        return new AdvertisedHost(name, known, network);
+        return new AdvertisedHost(name, known, network, networks);
+    }
+
+    /** Returns an instance that follows the address of this machine in these networks. */
+    public AdvertisedHost within(List<IpNetwork> wanted) {
+        return new AdvertisedHost(name, nodes, network, wanted);
+    }
+
+    /** Returns the address to use from now on. It stays the same if this machine has no suitable one, since it may return. */
+    public InetAddress follow(InetAddress used, InetAddress bound, List<InetAddress> present) {
+        if (networks.isEmpty()) {
+            boolean usable = present.contains(used) && !used.isLoopbackAddress();
+            InetAddress found = usable || !isChosen(bound) ? used : find(bound);
+            return found.isLoopbackAddress() ? used : found;
+        }
+        return networks.stream()
+                .filter(candidate -> present.stream().anyMatch(candidate::contains))
+                .findFirst()
+                .filter(best -> !(best.contains(used) && present.contains(used)))
+                .map(best -> choose())
+                .orElse(used);
+    }
+
+    private InetAddress choose() {
+        return networks.isEmpty()
+                ? ReachableAddress.choose(network, nodes)
+                : NetworkAddress.choose(network, networks, () -> nodes);
     }
 
     /** Returns whether the address is chosen automatically and may therefore change while the node runs. */
@@ -45,7 +75,7 @@ public record AdvertisedHost(@Nullable String name, List<InetAddress> nodes, Loc
         if (name != null) {
             return MachineNetwork.withoutScope(resolve(name));
         }
-        return bound.isAnyLocalAddress() ? ReachableAddress.choose(network, nodes) : MachineNetwork.withoutScope(bound);
+        return bound.isAnyLocalAddress() ? choose() : MachineNetwork.withoutScope(bound);
     }
 
     /** Prefers addresses beyond loopback, since some systems resolve their own name to both. */

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,8 +31,8 @@ final class AddressMonitor {
         /** Called after each check with the current addresses of this machine. */
         void onAddresses(List<InetAddress> present);
 
-        /** Called when another address must be advertised. */
-        void onMoved(InetAddress to);
+        /** Called when another address must be used, and again after the next check if the result fails. */
+        CompletableFuture<Void> onMoved(InetAddress to);
     }
 
     private record Result(List<InetAddress> present, InetAddress advertised) {}
@@ -42,8 +43,9 @@ final class AddressMonitor {
     private final Listener listener;
     private InetAddress advertised;
     private int misses;
+    private boolean failing;
 
-    /** @param advertised address that is advertised at first */
+    /** @param advertised address of this machine that is used at first */
     AddressMonitor(AdvertisedHost host, InetAddress bound, InetAddress advertised, EventLoop loop, Listener listener) {
         this.host = host;
         this.bound = bound;
@@ -65,28 +67,41 @@ final class AddressMonitor {
     /** Checks the addresses once. Completes after the listener was called. */
     CompletableFuture<Void> check() {
         InetAddress before = advertised;
-        return CompletableFuture.supplyAsync(() -> determine(before)).thenAcceptAsync(this::found, loop);
+        return CompletableFuture.supplyAsync(() -> determine(before)).thenComposeAsync(this::found, loop);
     }
 
     private Result determine(InetAddress before) {
         List<InetAddress> present = host.network().addresses();
-        boolean usable = present.contains(before) && !before.isLoopbackAddress();
-        return new Result(present, usable || !host.isChosen(bound) ? before : host.find(bound));
+        return new Result(present, host.follow(before, bound, present));
     }
 
-    private void found(Result result) {
+    private CompletableFuture<Void> found(Result result) {
         listener.onAddresses(result.present());
         InetAddress found = result.advertised();
-        if (found.equals(advertised) || found.isLoopbackAddress()) {
-            misses = 0; // the old address may return if there is no network at all
+        if (found.equals(advertised)) {
+            misses = 0;
+            failing = false;
         } else if (advertised.isLoopbackAddress() || ++misses >= MAX_MISSES) {
+            return listener.onMoved(found).whenCompleteAsync((done, failure) -> moved(found, failure), loop);
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private void moved(InetAddress to, @Nullable Throwable failure) {
+        if (failure == null) {
             log.info(
-                    "Advertising {} instead of {}, because the addresses of this machine have changed",
-                    found.getHostAddress(),
+                    "Using {} instead of {}, because the addresses of this machine have changed",
+                    to.getHostAddress(),
                     advertised.getHostAddress());
             misses = 0;
-            advertised = found;
-            listener.onMoved(found);
+            advertised = to;
+        } else if (!failing) {
+            log.warn(
+                    "Failed to move to {}, the new address of this machine; retrying every {} s",
+                    to.getHostAddress(),
+                    INTERVAL.toSeconds(),
+                    failure);
         }
+        failing = failure != null;
     }
 }

@@ -56,7 +56,7 @@ final class LinkTable implements QuicLink.Owner {
     private static final Logger log = LoggerFactory.getLogger(LinkTable.class);
 
     private final LocalNode node;
-    private final Channel dialSocket;
+    private Channel dialSocket;
     private Set<InetSocketAddress> ownAddresses;
     private final Map<InetSocketAddress, Route> routes = new HashMap<>();
     private final Set<QuicLink> links = new HashSet<>();
@@ -75,6 +75,11 @@ final class LinkTable implements QuicLink.Owner {
         this.node = node;
         this.dialSocket = dialSocket;
         this.ownAddresses = ownAddresses;
+    }
+
+    /** Sets the socket from which further links are opened. */
+    void setDialSocket(Channel socket) {
+        dialSocket = socket;
     }
 
     /** Sets the addresses at which this node listens. Nothing is sent to them. */

@@ -2,6 +2,7 @@ package dev.corrosion.transport.quic;
 
 import dev.corrosion.transport.Contact;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DatagramPacket;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * makes servers answer with their supported versions (RFC 9000, section 6). This costs one packet and no state on the
  * server. Event loop only.
  */
+@ChannelHandler.Sharable // passes to the next socket when the address of the node changes
 final class Probes extends ChannelInboundHandlerAdapter {
 
     /** Time to wait for an answer. */

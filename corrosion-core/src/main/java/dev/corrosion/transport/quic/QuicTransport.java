@@ -151,22 +151,27 @@ public final class QuicTransport implements Transport {
         byte[] tokenKey = new byte[RetryTokens.KEY_BYTES];
         new SecureRandom().nextBytes(tokenKey);
         RetryTokens tokens = new RetryTokens(tokenKey, local.nanoTime(), links::isBusy);
-        EventLoops.run(
-                sockets.loop(),
-                () -> sockets.start(
-                        () -> contexts.serverCodec(links.accepted(), links.streams(), tokens),
-                        contexts.clientCodec(),
-                        probes));
-        if (sockets.bound().getAddress().isAnyLocalAddress()) {
-            monitorAddresses(links, guarded);
+        Runnable receive = () -> {
+            links.setDialSocket(sockets.client());
+            sockets.start(
+                    () -> contexts.serverCodec(links.accepted(), links.streams(), tokens),
+                    contexts.clientCodec(),
+                    probes);
+        };
+        EventLoops.run(sockets.loop(), receive);
+        // A node without security must never leave loopback.
+        boolean followsNetwork = !options.advertised().networks().isEmpty() && !options.loopbackOnly();
+        if (followsNetwork || sockets.bound().getAddress().isAnyLocalAddress()) {
+            monitorAddresses(links, guarded, receive);
         }
     }
 
-    private void monitorAddresses(LinkTable links, TransportListener listener) {
+    private void monitorAddresses(LinkTable links, TransportListener listener, Runnable receive) {
+        InetAddress bound = sockets.bound().getAddress();
         AddressMonitor started = new AddressMonitor(
                 options.advertised(),
-                sockets.bound().getAddress(),
-                hello.address().getAddress(),
+                bound,
+                bound.isAnyLocalAddress() ? hello.address().getAddress() : bound,
                 sockets.loop(),
                 new AddressMonitor.Listener() {
                     @Override
@@ -176,7 +181,21 @@ public final class QuicTransport implements Transport {
                     }
 
                     @Override
-                    public void onMoved(InetAddress to) {
+                    public CompletableFuture<Void> onMoved(InetAddress to) {
+                        if (bound.isAnyLocalAddress()) {
+                            advertise(to);
+                            return CompletableFuture.completedFuture(null);
+                        }
+                        return sockets.moveTo(to, () -> {
+                            receive.run();
+                            if (options.advertised().name() == null) {
+                                advertise(to);
+                            }
+                            links.setOwnAddresses(ownAddresses(List.of()));
+                        });
+                    }
+
+                    private void advertise(InetAddress to) {
                         hello = hello.from(
                                 new InetSocketAddress(to, hello.address().getPort()));
                         listener.onMoved(hello.address());

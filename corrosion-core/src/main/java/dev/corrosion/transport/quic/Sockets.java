@@ -16,6 +16,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +40,8 @@ final class Sockets implements AutoCloseable {
     private static final long SHUTDOWN_TIMEOUT_MILLIS = 1_000;
 
     private final MultiThreadIoEventLoopGroup group;
-    private final Channel server;
-    private final Channel client;
+    private volatile Channel server;
+    private volatile Channel client;
 
     /** Null if the transport listens on a single address. */
     private final @Nullable AddressSockets addressSockets;
@@ -133,6 +134,37 @@ final class Sockets implements AutoCloseable {
     void update(List<InetAddress> addresses) {
         if (addressSockets != null) {
             addressSockets.update(addresses);
+        }
+    }
+
+    /**
+     * Replaces the sockets of a single address, which closes all links. Nothing changes if the address cannot be bound.
+     *
+     * @param replaced called on the event loop; must {@link #start} the new sockets
+     */
+    CompletableFuture<Void> moveTo(InetAddress address, Runnable replaced) {
+        InetSocketAddress wanted = new InetSocketAddress(address, bound().getPort());
+        return CompletableFuture.supplyAsync(() -> bindPair(wanted))
+                .thenAcceptAsync(
+                        pair -> {
+                            List<Channel> old = List.of(server, client);
+                            server = pair.server();
+                            client = pair.client();
+                            replaced.run();
+                            old.forEach(socket -> ChannelOperations.logFailure("closing a socket", socket.close()));
+                        },
+                        loop());
+    }
+
+    private record Pair(Channel server, Channel client) {}
+
+    private Pair bindPair(InetSocketAddress address) {
+        Channel listening = bind(group, address);
+        try {
+            return new Pair(listening, bind(group, new InetSocketAddress(address.getAddress(), 0)));
+        } catch (RuntimeException e) {
+            ChannelOperations.logFailure("closing a socket", listening.close());
+            throw e;
         }
     }
 

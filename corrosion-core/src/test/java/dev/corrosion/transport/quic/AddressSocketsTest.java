@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.IpNetwork;
+import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.identity.ClusterAuthority;
 import dev.corrosion.transport.network.AdvertisedHost;
 import dev.corrosion.transport.network.DescribedNetwork;
 import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -134,8 +137,65 @@ class AddressSocketsTest {
         }
     }
 
+    @Test
+    void movesToNewAddressInNetworkOnceItsPortIsFree() throws Exception {
+        network.with("eth0", "127.1.0.2/16");
+        try (TestNode moving = openInNetworks("127.1.0.2");
+                TestNode a = TestNode.open(SECRET, options -> options);
+                TestNode b = TestNode.open(SECRET, options -> options)) {
+            InetSocketAddress old = moving.address();
+            InetSocketAddress moved = new InetSocketAddress(ip("127.1.0.3"), old.getPort());
+            send(moving, a, "127.0.0.1", 1);
+            await().until(() -> a.listener().frames.size() == 1);
+
+            try (DatagramSocket taken = new DatagramSocket(moved)) {
+                network.without("eth0").with("eth0", taken.getLocalAddress().getHostAddress() + "/16");
+                assertThatThrownBy(moving.transport()::checkAddresses).hasRootCauseInstanceOf(BindException.class);
+                assertThat(moving.address()).isEqualTo(old);
+            }
+            await().ignoreExceptions().until(() -> {
+                moving.transport().checkAddresses();
+                return moving.stats().connections() == 0;
+            });
+
+            assertThat(moving.listener().moves).containsExactly(moved);
+            send(moving, a, "127.0.0.1", 2);
+            send(b, moving, "127.1.0.3", 3);
+            await().until(() ->
+                    a.listener().frames.size() == 2 && moving.listener().frames.size() == 1);
+            assertThat(a.listener().frames.get(1).from().address()).isEqualTo(moved);
+            await().until(() -> moving.transport().probe(a.address()).join() == Contact.ANSWERED);
+            new DatagramSocket(old).close();
+        }
+    }
+
+    @Test
+    void advertisesAddressInBestNetwork() {
+        network.with("eth0", "127.1.0.2/16").with("other", "127.9.0.2/16");
+        try (TestNode all = openInNetworks("0.0.0.0")) {
+            network.without("eth0");
+            all.transport().checkAddresses();
+            network.with("eth1", "127.2.0.2/16");
+            all.transport().checkAddresses();
+            network.with("eth0", "127.1.0.3/16");
+            all.transport().checkAddresses();
+
+            assertThat(all.listener().moves)
+                    .extracting(InetSocketAddress::getAddress)
+                    .containsSubsequence(ip("127.2.0.2"), ip("127.1.0.3"))
+                    .doesNotContain(ip("127.9.0.2"));
+        }
+    }
+
+    private TestNode openInNetworks(String bound) {
+        AdvertisedHost host = new AdvertisedHost(
+                null, List.of(), network, List.of(IpNetwork.parse("127.1.0.0/16"), IpNetwork.parse("127.2.0.0/16")));
+        return TestNode.open(SECRET, options -> options.withBind(new InetSocketAddress(ip(bound), 0))
+                .withAdvertisedHost(host));
+    }
+
     private TestNode openOnAllAddresses(@Nullable String advertised) {
-        AdvertisedHost host = new AdvertisedHost(advertised, List.of(), network);
+        AdvertisedHost host = new AdvertisedHost(advertised, List.of(), network, List.of());
         return TestNode.open(
                 SECRET, options -> options.withBind(new InetSocketAddress(0)).withAdvertisedHost(host));
     }
