@@ -165,7 +165,8 @@ final class CorrosionNode implements Corrosion {
         this.readers = context.host().newExecutor("sync", SyncServer.THREADS, SyncServer.MAX_QUEUED);
         Bandwidth bandwidth = new Bandwidth(options.maxBytesPerSecond());
         WriteGuard guard = new WriteGuard(context);
-        this.membership = new Membership(context, seeds, () -> subscriptions.changed(Set.of(MemberStore.TABLE)));
+        this.membership =
+                new Membership(context, seeds, state.members(), () -> subscriptions.changed(Set.of(MemberStore.TABLE)));
         TombstoneCollector tombstones = new TombstoneCollector(context, membership, state.tombstones());
         this.replication = new Replication(
                 context,

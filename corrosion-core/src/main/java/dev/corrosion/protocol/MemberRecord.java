@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     configured region, a member may change it
  * @param address address at which it listens
  * @param startedAt time at which its process opened the database, in milliseconds since 1970
- * @param incarnation starts at {@code startedAt}; only the member itself increases it
+ * @param incarnation starts at {@code startedAt}, or above that of the last run; only the member itself increases it
  * @param state state that the sender of the record attributes to it
  */
 public record MemberRecord(

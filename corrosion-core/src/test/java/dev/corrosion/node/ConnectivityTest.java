@@ -3,6 +3,7 @@ package dev.corrosion.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.membership.SwimEvent;
@@ -21,6 +22,9 @@ import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
 import dev.corrosion.transport.TransportListener;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -50,6 +54,14 @@ class ConnectivityTest {
     }
 
     @Test
+    void manualGivesRuleForStatelessFirewalls() throws Exception {
+        assertThat(Files.readString(Path.of("../docs/operations.md")))
+                .contains(
+                        "udp dport " + CorrosionOptions.DEFAULT_PORT + " accept",
+                        "udp sport " + CorrosionOptions.DEFAULT_PORT + " accept");
+    }
+
+    @Test
     void warnsOnceAboutUnreachableAddressUntilResolved() {
         ConnectivityWarnings node = node();
         MemberRecord wrong = member("wrong", "10.9.9.9");
@@ -62,7 +74,10 @@ class ConnectivityTest {
                 .singleElement()
                 .asString()
                 .startsWith("wrong (")
-                .contains("10.9.9.9:8787", "corrosion.cluster.advertised-host", "firewall");
+                .contains(
+                        "10.9.9.9:8787",
+                        "corrosion.cluster.advertised-host",
+                        "UDP packets to and from this port in the firewalls");
         run(node, 300, wrong, right);
         assertThat(log.containing("10.9.9.9:8787")).isEqualTo(1);
 
@@ -160,7 +175,11 @@ class ConnectivityTest {
         assertThat(node.warnings())
                 .singleElement()
                 .asString()
-                .contains("10.0.0.2:9000", "unknown.invalid", "corrosion.cluster.bootstrap", "firewall")
+                .contains(
+                        "10.0.0.2:9000",
+                        "unknown.invalid",
+                        "corrosion.cluster.bootstrap",
+                        "firewalls allow UDP packets to and from these ports")
                 .doesNotContain("10.0.0.1:");
         run(node, 300);
         assertThat(log.containing("this node is alone")).isEqualTo(1);
@@ -218,7 +237,11 @@ class ConnectivityTest {
         SeedResolver seeds = new SeedResolver(List.of(bootstrap), new DirectExecutor());
         seeds.resolve(found -> {});
         return new ConnectivityWarnings(
-                new VirtualLoop(), new ScriptedTransport(), seeds, new ConnectivityWarnings.Members() {
+                new VirtualLoop(),
+                Clock.systemUTC(),
+                new ScriptedTransport(),
+                seeds,
+                new ConnectivityWarnings.Members() {
                     @Override
                     public @Nullable MemberRecord find(ActorId id) {
                         return members.get(id);

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import java.time.Clock;
@@ -41,6 +42,9 @@ public final class AbsentNodeReaper implements AutoCloseable {
     /** Time for applications to connect again after a restart of their agent. */
     static final int CLIENT_SECONDS = 30;
 
+    /** Start time that no run has. */
+    private static final long NO_RUN = Long.MAX_VALUE;
+
     private static final String WITHOUT_AGENT = "its agent does not answer";
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
@@ -64,18 +68,25 @@ public final class AbsentNodeReaper implements AutoCloseable {
     private final Map<String, Instant> absentSince = new HashMap<>();
     private final Disposable timer;
 
-    /** First check since which this node has accepted applications; null while it does not. */
+    /** Start time of the run of this node at the last check. It only tells runs apart, since its clock may have been wrong. */
+    private @Nullable Instant run;
+
+    /** Time since which this node has accepted applications; null while it does not. */
     private @Nullable Instant availableSince;
 
     /** Whether the last periodic check failed; used by the timer only. */
     private boolean failing;
 
-    /** Starts a periodic check. Does not take ownership of {@code corrosion}. */
+    /**
+     * Starts a periodic check. Does not take ownership of {@code corrosion}.
+     *
+     * @param clock measures absences, so it should be a {@link SteadyClock}
+     */
     public AbsentNodeReaper(Corrosion corrosion, Duration reapAfter, Clock clock) {
         this.corrosion = corrosion;
         this.reapAfter = reapAfter;
         this.clock = clock;
-        this.availableSince = corrosion.unavailable().isEmpty() ? Instant.MIN : null;
+        this.availableSince = corrosion.unavailable().isEmpty() ? clock.instant() : null;
         this.timer = Flux.interval(CHECK_INTERVAL)
                 .onBackpressureDrop()
                 .publishOn(Schedulers.boundedElastic(), 1)
@@ -100,11 +111,13 @@ public final class AbsentNodeReaper implements AutoCloseable {
         absentSince.keySet().retainAll(absent);
         Instant now = clock.instant();
         absent.forEach(node -> absentSince.putIfAbsent(node, now));
-        if (availableSince == null) {
+        NodeStatus self = corrosion.status();
+        if (availableSince == null || (run != null && !run.equals(self.startedAt()))) {
             availableSince = now;
         }
+        run = self.startedAt();
         if (!availableSince.plusSeconds(CLIENT_SECONDS).isAfter(now)) {
-            removeClientsOfEarlierRuns(now);
+            removeClients(self.actorId().toString(), self.startedAt().toEpochMilli());
         }
         unmarkClients();
         boolean lowest = isLowest(nodes);
@@ -114,9 +127,9 @@ public final class AbsentNodeReaper implements AutoCloseable {
             }
             NodeAvailability.Node known = nodes.byId().get(node);
             if (known != null && known.hasLeft()) {
-                removeClients(node, Long.MAX_VALUE);
+                removeClients(node, NO_RUN);
             } else if (nodes.standing(node, null, false) == Standing.OUT) {
-                markClients(node, Long.MAX_VALUE);
+                markClients(node, NO_RUN);
             }
         });
         if (lowest) {
@@ -136,32 +149,25 @@ public final class AbsentNodeReaper implements AutoCloseable {
                 : corrosion.actorId().toString().equals(successor.get(0).getString("id"));
     }
 
-    private void removeClientsOfEarlierRuns(Instant now) {
-        Instant started = corrosion.status().startedAt();
-        if (!started.plusSeconds(CLIENT_SECONDS).isAfter(now)) {
-            removeClients(corrosion.actorId().toString(), started.toEpochMilli());
-        }
-    }
-
-    private void removeClients(String node, long startedBefore) {
+    private void removeClients(String node, long exceptRun) {
         corrosion.write(Statement.of(
-                "DELETE FROM services WHERE node_id = ? AND source = ? AND node_started < ?",
+                "DELETE FROM services WHERE node_id = ? AND source = ? AND node_started <> ?",
                 node,
                 CatalogTables.CLIENT,
-                startedBefore));
-        markClients(node, startedBefore);
+                exceptRun));
+        markClients(node, exceptRun);
     }
 
     /** Takes instances out of the catalogue, but keeps their rows for the case that their agent returns. */
-    private void markClients(String node, long startedBefore) {
+    private void markClients(String node, long exceptRun) {
         corrosion.write(Statement.of(
                 "UPDATE services SET status = 'DOWN', status_detail = ?"
-                        + " WHERE node_id = ? AND source IN (?, ?) AND node_started < ? AND " + CatalogTables.SERVING,
+                        + " WHERE node_id = ? AND source IN (?, ?) AND node_started <> ? AND " + CatalogTables.SERVING,
                 WITHOUT_AGENT,
                 node,
                 CatalogTables.CLIENT,
                 CatalogTables.API,
-                startedBefore));
+                exceptRun));
     }
 
     /** Restores the clients of this node that others marked because they could not reach it. */

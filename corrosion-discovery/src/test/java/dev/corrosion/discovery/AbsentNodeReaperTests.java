@@ -20,6 +20,8 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @NullUnmarked
 class AbsentNodeReaperTests {
@@ -196,6 +198,22 @@ class AbsentNodeReaperTests {
 
         advance(Duration.ofSeconds(30));
         assertThat(cluster.query(called)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, -3})
+    void removesClientsOfLastRunWhateverTheClockWas(int days) {
+        writeClients();
+        Corrosion restarted = cluster.join(2, START.plus(Duration.ofDays(days)));
+        try (AbsentNodeReaper ofAgent = new AbsentNodeReaper(restarted, REAP_AFTER, clock)) {
+            advance(Duration.ofSeconds(29));
+            ofAgent.check();
+            assertThat(clients()).containsExactly("api UP", "client UP");
+
+            advance(Duration.ofSeconds(1));
+            ofAgent.check();
+            assertThat(clients()).containsExactly("api DOWN");
+        }
     }
 
     private static Corrosion unavailable(Corrosion node) {

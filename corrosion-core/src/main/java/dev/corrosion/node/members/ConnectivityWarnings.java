@@ -11,6 +11,7 @@ import dev.corrosion.protocol.SwimPacket;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -49,16 +50,18 @@ public final class ConnectivityWarnings {
     private final ActiveWarnings warnings;
     private final AddressCheck addresses;
     private final BootstrapCheck bootstrap;
+    private final ClockCheck clocks;
     private final Map<Refusal, Long> refusals = new HashMap<>();
     private long lastCheck;
 
-    public ConnectivityWarnings(EventLoop loop, Transport transport, SeedResolver seeds, Members members) {
+    public ConnectivityWarnings(EventLoop loop, Clock clock, Transport transport, SeedResolver seeds, Members members) {
         this.loop = loop;
         this.seeds = seeds;
         this.members = members;
         this.warnings = new ActiveWarnings(new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now));
         this.addresses = new AddressCheck(loop, transport, warnings, members);
         this.bootstrap = new BootstrapCheck(loop, transport, seeds, warnings);
+        this.clocks = new ClockCheck(clock, warnings);
         this.lastCheck = loop.now();
     }
 
@@ -98,6 +101,7 @@ public final class ConnectivityWarnings {
             }
         }
         addresses.check();
+        clocks.check(members.all());
         bootstrap.check(members.all().stream().noneMatch(member -> member.state() == Member.State.ALIVE));
     }
 

@@ -33,6 +33,10 @@ final class IncarnationCheck {
         return areTrue(Stream.concat(Stream.of(view.from()), view.members().stream()));
     }
 
+    boolean isTrueOf(MemberRecord member) {
+        return areTrue(Stream.of(member));
+    }
+
     private boolean areTrue(Stream<MemberRecord> members) {
         long latest = clock.millis() + MAX_AHEAD.toMillis();
         return members.allMatch(member -> member.incarnation() <= latest);

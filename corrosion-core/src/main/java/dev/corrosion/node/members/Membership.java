@@ -99,17 +99,17 @@ public final class Membership implements MemberView {
     private volatile Optional<Conflict> conflict = Optional.empty();
 
     /** @param stored called on the writer thread after changes of the membership have been written to {@link MemberStore} */
-    public Membership(NodeContext context, SeedResolver seeds, Runnable stored) {
+    public Membership(NodeContext context, SeedResolver seeds, List<MemberRecord> remembered, Runnable stored) {
         this.loop = context.loop();
         this.transport = context.transport();
         this.journal = new MemberStoreWriter(loop, context.database(), stored);
         this.seeds = seeds;
         this.counters = context.counters();
         this.clock = context.clock();
-        this.self = self(context);
         this.plausible = new IncarnationCheck(clock);
+        this.self = self(context, remembered, plausible);
         this.inbox = new PeerQuota(MAX_WAITING_RECORDS, MAX_WAITING_RECORDS_OF_A_PEER, "membership records", loop::now);
-        this.connectivity = new ConnectivityWarnings(loop, transport, seeds, new ConnectivityWarnings.Members() {
+        this.connectivity = new ConnectivityWarnings(loop, clock, transport, seeds, new ConnectivityWarnings.Members() {
             @Override
             public @Nullable MemberRecord find(ActorId id) {
                 Shown known = shown.get(id);
@@ -130,12 +130,17 @@ public final class Membership implements MemberView {
                 context.host().newRandom());
     }
 
-    private static MemberRecord self(NodeContext context) {
+    private static MemberRecord self(NodeContext context, List<MemberRecord> remembered, IncarnationCheck plausible) {
         long started = context.startedAt().toEpochMilli();
         String name = MemberRecord.shortened(context.options().name());
         String region = context.options().region();
         InetSocketAddress address = context.transport().address();
-        return new MemberRecord(context.self(), name, region, address, started, started, Member.State.ALIVE);
+        // If the clock was set back, others would otherwise take the last run for the newer one.
+        long incarnation = remembered.stream()
+                .filter(last -> last.id().equals(context.self()) && plausible.isTrueOf(last))
+                .mapToLong(last -> last.incarnation() + 1)
+                .reduce(started, Math::max);
+        return new MemberRecord(context.self(), name, region, address, started, incarnation, Member.State.ALIVE);
     }
 
     /** Starts with the members stored by the previous run. */
@@ -223,7 +228,9 @@ public final class Membership implements MemberView {
     private boolean isPlausible(boolean plausible, Object from) {
         if (!plausible) {
             counters.messagesRejected.increment();
-            log.debug("Dropped a message from {}: its incarnation is years ahead of the clock", from);
+            warnings.warn(
+                    "Dropped a message from {}, which names a run more than ten years ahead of this node. Check the clocks of both machines, and restart a node that started with its clock ahead",
+                    from);
         }
         return plausible;
     }

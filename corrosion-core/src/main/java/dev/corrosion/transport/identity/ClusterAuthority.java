@@ -14,6 +14,7 @@ import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,7 +36,10 @@ public final class ClusterAuthority {
     /** Start of the validity. It is fixed, since the clock may be wrong when the node starts and be corrected later. */
     private static final Instant VALID_FROM = Instant.EPOCH;
 
-    /** Validity of a node's certificate. */
+    /** Earliest end of the validity: a machine without a hardware clock starts in 1970. */
+    private static final Instant VALID_UNTIL = Instant.parse("2100-01-01T00:00:00Z");
+
+    /** Least validity of a node's certificate. */
     static final Duration LEAF_VALIDITY = Duration.ofDays(3650);
 
     /**
@@ -120,7 +124,7 @@ public final class ClusterAuthority {
                     pair.getPublic(),
                     new BigInteger(SERIAL_BITS, random).add(BigInteger.ONE),
                     VALID_FROM,
-                    now.plus(LEAF_VALIDITY));
+                    Collections.max(List.of(VALID_UNTIL, now.plus(LEAF_VALIDITY))));
             X509Certificate issued = Certificates.leaf(leaf, SUBJECT, key.getPrivate());
             return new NodeIdentity(
                     actorId,

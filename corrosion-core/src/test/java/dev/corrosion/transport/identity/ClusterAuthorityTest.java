@@ -97,7 +97,7 @@ class ClusterAuthorityTest {
 
     @Test
     void acceptsCertificateIssuedWithWrongClock() {
-        for (int days : new int[] {3, -3, 1000, -1000}) {
+        for (int days : new int[] {3, -3, 1000, -1000, -20_000}) {
             X509Certificate[] chain = {
                 AUTHORITY.issue(ACTOR, NOW.plus(Duration.ofDays(days))).certificate()
             };

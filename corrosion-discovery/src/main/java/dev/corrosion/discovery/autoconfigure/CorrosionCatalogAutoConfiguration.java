@@ -4,10 +4,10 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.DurationRange;
 import dev.corrosion.discovery.AbsentNodeReaper;
 import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.SteadyClock;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
-import java.time.Clock;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -32,6 +32,6 @@ public final class CorrosionCatalogAutoConfiguration {
             throw new InvalidConfigurationPropertyValueException(
                     "corrosion.discovery.reap-after", properties.reapAfter(), "It " + why + ".");
         });
-        return new AbsentNodeReaper(corrosion, properties.reapAfter(), Clock.systemUTC());
+        return new AbsentNodeReaper(corrosion, properties.reapAfter(), SteadyClock.start());
     }
 }

@@ -2,6 +2,7 @@ package dev.corrosion.discovery.foreign;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.SteadyClock;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class ForeignRegistry implements SmartLifecycle {
                 new RunningChecks(
                         new CheckExecutor(),
                         DaemonThreads.scheduler("corrosion-check-timer", 1),
-                        Clock.systemUTC(),
+                        SteadyClock.start(),
                         new Random()),
                 DaemonThreads.scheduler("corrosion-registrations", 1),
                 Clock.systemUTC());

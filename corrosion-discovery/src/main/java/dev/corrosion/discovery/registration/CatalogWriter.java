@@ -70,6 +70,9 @@ final class CatalogWriter {
     /** Client of the agent; null if this application has its own node. */
     private final @Nullable CorrosionClient client;
 
+    /** Start time of the run for which the row of the machine was last written. */
+    private volatile long writtenRun;
+
     /** @param host returns the current host of the machine */
     CatalogWriter(Corrosion corrosion, Machine machine, Supplier<String> host, Clock clock) {
         this.corrosion = corrosion;
@@ -99,6 +102,7 @@ final class CatalogWriter {
                         nodeId(),
                         startedMillis(node)),
                 upsertMachine(node));
+        writtenRun = startedMillis(node);
     }
 
     /**
@@ -207,6 +211,9 @@ final class CatalogWriter {
     MachineRowState machineRowState(long started) {
         if (client != null) {
             return MachineRowState.CURRENT;
+        }
+        if (started != writtenRun) {
+            return MachineRowState.OUTDATED; // the last run has a later start time if the clock was set back
         }
         return corrosion.query(ownMachineQuery()).stream()
                 .map(row -> MachineRowState.of(

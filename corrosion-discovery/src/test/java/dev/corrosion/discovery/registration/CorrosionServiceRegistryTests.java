@@ -3,6 +3,8 @@ package dev.corrosion.discovery.registration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.mock;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -330,6 +333,21 @@ class CorrosionServiceRegistryTests extends ServiceRegistryContract<CorrosionReg
                 START.toEpochMilli()));
         Registrations.registry(restarted);
         assertThat(queryText("SELECT group_concat(instance_id) FROM services")).isEqualTo("other");
+    }
+
+    @Test
+    void restoresRowsWhenItsNodeRestartsWithCorrectedClock() {
+        AtomicReference<Corrosion> run = new AtomicReference<>(cluster.join(3, START.plus(Duration.ofDays(3))));
+        CorrosionServiceRegistry surviving = Registrations.registry(
+                mock(Corrosion.class, call -> delegatesTo(run.get()).answer(call)));
+        surviving.register(surviving.registration("orders").port(1).build());
+
+        run.set(cluster.join(3, START));
+        cluster.write(Statement.of("DELETE FROM services"));
+        surviving.restoreRows();
+
+        assertThat(selectablePorts("orders")).containsExactly(1);
+        surviving.close();
     }
 
     @Test
