@@ -112,7 +112,11 @@ class AgentHeapTests {
             assertThat(post("subscriptions", '"' + sql + '"').join().body()).contains(ADVICE);
             assertThatThrownBy(() -> client.query(Statement.of(sql))).hasMessageContaining(ADVICE);
         }
-        assertThat(post("subscriptions", "\"SELECT 1 IN (1" + ",1".repeat(400_000) + ")\"").join().body()).contains(ADVICE); assertThat(postgres(tokens)).contains("53200");
+        assertThat(post("subscriptions", "\"SELECT 1 IN (1" + ",1".repeat(400_000) + ")\"")
+                        .join()
+                        .body())
+                .contains(ADVICE);
+        assertThat(postgres(tokens)).contains("53200");
         assertThat(postgres("SELECT 1" + (", repeat('" + "x".repeat(1000) + "', 8000)").repeat(40)))
                 .contains("53200");
     }

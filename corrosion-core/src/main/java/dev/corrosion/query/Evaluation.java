@@ -97,6 +97,9 @@ public final class Evaluation {
     private List<ResultChange> resumed(Connection snapshot, List<ResultRow> told, long lastId) throws SQLException {
         analyzeFirst(snapshot);
         ids.restore(lastId);
+        bytes = told.stream()
+                .mapToLong(row -> QueryRun.ROW_OVERHEAD + ResultBytes.of(row.row()))
+                .sum();
         RerunResult now = new RerunResult(analysis.rerun(), analysis.readSet(), run, ids);
         now.restore(told);
         List<ResultChange> changes = new ArrayList<>(now.reset(snapshot, null));
@@ -104,9 +107,6 @@ public final class Evaluation {
         if (!(plan instanceof RerunPlan)) {
             changes.addAll(follow(snapshot, null)); // the same rows, maintained by another plan
         }
-        bytes = told.stream()
-                .mapToLong(row -> QueryRun.ROW_OVERHEAD + ResultBytes.of(row.row()))
-                .sum();
         return counted(changes);
     }
 

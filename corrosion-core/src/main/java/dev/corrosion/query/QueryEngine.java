@@ -33,7 +33,7 @@ public final class QueryEngine {
     static final int MAX_ANALYSES = 1024;
 
     /** Approximate heap that the syntax tree and the program of a query take for each token. */
-    private static final long TOKEN_BYTES = 1500;
+    private static final long TOKEN_BYTES = 800;
 
     private final int maxRows;
     private final long maxBytes;
