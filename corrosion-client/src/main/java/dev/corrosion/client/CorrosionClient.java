@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -57,6 +58,7 @@ import reactor.core.scheduler.Schedulers;
 public final class CorrosionClient implements Corrosion {
 
     private static final long CHECK_MILLIS = 50;
+    private static final Duration MAX_ROUND_TRIP = Duration.ofSeconds(2);
 
     /** Parts of a backup that may arrive before they are written. */
     private static final int BACKUP_PARTS = 8;
@@ -270,15 +272,29 @@ public final class CorrosionClient implements Corrosion {
         Operation.Updates follow = new Operation.Updates(table);
         TableUpdate missed = new TableUpdate(table, TableUpdate.Type.ANY, List.of(), null, 0);
         return delivery.of(Flux.defer(() -> {
-            // ANY follows the call, so that a subscriber that then reads the table misses nothing.
-            AtomicBoolean late = new AtomicBoolean();
+            // Unless the agent listens when subscribing returns, ANY follows the call: who then reads misses nothing.
+            AtomicReference<@Nullable Thread> subscribing = new AtomicReference<>(Thread.currentThread());
             return link.caughtUp()
                     .flatMapMany(open -> ResultStream.of(open, follow, TableUpdate.class)
                             .doOnNext(update -> link.seen().add(update.actor(), update.version()))
-                            .mergeWith(late.getAndSet(true) ? Mono.just(missed) : Mono.empty()))
+                            .mergeWith(Mono.fromSupplier(() ->
+                                    subscribing.compareAndSet(Thread.currentThread(), null) && hasReceivedAll(open)
+                                            ? null
+                                            : missed)))
                     .retryWhen(Retries.whenDisconnected())
-                    .mergeWith(Mono.fromRunnable(() -> late.set(true)));
+                    .mergeWith(Mono.fromRunnable(() -> subscribing.set(null)));
         }));
+    }
+
+    /** Waits briefly, if this thread may, until the agent has handled the calls so far. */
+    private boolean hasReceivedAll(AgentConnection connection) {
+        Operation nothing = new Operation.OnDisconnect(id().toString(), List.of());
+        try {
+            return !Schedulers.isInNonBlockingThread()
+                    && get(ResultStream.of(connection, nothing, Object.class).then(Mono.just(true)), MAX_ROUND_TRIP);
+        } catch (CorrosionException e) {
+            return false;
+        }
     }
 
     @Override

@@ -280,8 +280,9 @@ abstract class CorrosionContract {
         for (int id = 1000; id < 1030; id++) {
             List<Long> key = List.of((long) id);
             Supplier<List<TableUpdate>> updates = record(subject.updates("todo"));
-            subject.write(insert(id, id));
-            until(() -> updates.get().stream().anyMatch(update -> update.key().equals(key)));
+            first.corrosion.write(insert(id, id));
+            until(() -> updates.get().stream()
+                    .anyMatch(update -> update.key().equals(key) || update.type() == TableUpdate.Type.ANY));
         }
     }
 
