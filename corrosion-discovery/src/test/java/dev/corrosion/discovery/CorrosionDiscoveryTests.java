@@ -4,6 +4,7 @@ import static dev.corrosion.discovery.registration.Registrations.registration;
 import static dev.corrosion.discovery.registration.Registrations.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
@@ -15,10 +16,15 @@ import dev.corrosion.spring.LiveStreams;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.mockito.AdditionalAnswers;
+import org.mockito.Mockito;
 import org.springframework.cloud.client.ServiceInstance;
 import reactor.test.StepVerifier;
 
@@ -221,5 +227,30 @@ class CorrosionDiscoveryTests {
                 + " VALUES ('broken', 'orders', 'not json', 'UP')"));
 
         assertThat(orders()).hasSize(1);
+    }
+
+    @Test
+    void lookupsOfNewNodeWaitForTheCatalogue() throws Exception {
+        AtomicBoolean synced = new AtomicBoolean();
+        Corrosion joining = Mockito.mock(Corrosion.class, AdditionalAnswers.delegatesTo(localNode));
+        Mockito.doAnswer(call -> synced.get() ? Optional.empty() : Optional.of("it is copying"))
+                .when(joining)
+                .unavailable();
+        try (CorrosionDiscovery early = new CorrosionDiscovery(joining, liveStreams)) {
+            var reactive = new CorrosionReactiveDiscoveryClient(early, 0)
+                    .getInstances("mail")
+                    .collectList()
+                    .toFuture();
+            var blocking = new FutureTask<>(() -> new CorrosionDiscoveryClient(early, 0).getInstances("mail"));
+            Thread caller = new Thread(blocking);
+            caller.start();
+            await().until(() -> caller.getState() != Thread.State.RUNNABLE);
+            assertThatThrownBy(early::probe).hasMessageContaining("it is copying");
+
+            cluster.write(ServiceRows.instance(thirdNode, "mail", "mail:1", 25));
+            synced.set(true);
+            assertThat(reactive.join()).hasSize(1);
+            assertThat(blocking.get()).hasSize(1);
+        }
     }
 }
