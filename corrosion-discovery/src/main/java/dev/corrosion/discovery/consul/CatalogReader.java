@@ -13,7 +13,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.springframework.boot.json.JsonParseException;
 import org.springframework.boot.json.JsonParser;
 
@@ -30,14 +32,14 @@ public final class CatalogReader implements CatalogSource {
                 LEFT JOIN service_nodes n ON n.node_id = c.id
             ORDER BY node_name, node_id""";
 
+    /** Includes the checks, so that they are those from which the standing follows. JSON cannot hold a BLOB. */
     private static final String INSTANCES = """
-            SELECT *, instance_id IN (SELECT instance_id FROM healthy_instances WHERE namespace = :namespace %s) AS chosen
-            FROM service_instances WHERE namespace = :namespace %s ORDER BY instance_id""";
-
-    private static final String CHECKS = """
-            SELECT c.instance_id, c.check_id, c.kind, c.status, c.output, c.definition
-            FROM checks c JOIN services s ON s.instance_id = c.instance_id
-            WHERE s.namespace = :namespace %s ORDER BY c.instance_id, c.check_id""";
+            SELECT *, instance_id IN (SELECT instance_id FROM healthy_instances WHERE namespace = :namespace %s) AS chosen,
+              (SELECT json_group_array(json_object(
+                         'id', CAST(c.check_id AS TEXT), 'kind', CAST(c.kind AS TEXT), 'status', CAST(c.status AS TEXT),
+                         'output', CAST(c.output AS TEXT), 'definition', CAST(c.definition AS TEXT)) ORDER BY c.check_id)
+               FROM checks c WHERE c.instance_id = s.instance_id) AS checks
+            FROM service_instances s WHERE namespace = :namespace %s ORDER BY instance_id""";
 
     /** Ignores case, like the views. */
     private static final String SERVICE_CONDITION = "AND service = :service COLLATE NOCASE";
@@ -74,16 +76,16 @@ public final class CatalogReader implements CatalogSource {
         }
         Map<String, Node> nodes = new HashMap<>();
         nodes().forEach(node -> nodes.put(node.id(), node));
-        Map<String, List<Check>> checks = new HashMap<>();
-        corrosion
-                .query(Statement.of(CHECKS.replace("%s", condition), parameters))
-                .forEach(row -> checks.computeIfAbsent(text(row, "instance_id"), id -> new ArrayList<>())
-                        .add(check(row)));
         return rows.stream()
                 .map(row -> {
                     String id = text(row, "node_id");
                     Node node = nodes.getOrDefault(id, new Node(id, id, "", "critical", Map.of(), 0));
-                    return instance(row, node, checks.getOrDefault(text(row, "instance_id"), List.of()));
+                    return instance(
+                            row,
+                            node,
+                            JSON.parseList(text(row, "checks")).stream()
+                                    .map(check -> check((Map<?, ?>) check))
+                                    .toList());
                 })
                 .toList();
     }
@@ -154,15 +156,16 @@ public final class CatalogReader implements CatalogSource {
                 number(row, "updated_at"));
     }
 
-    private static Check check(Row row) {
-        Map<String, String> definition = map(text(row, "definition"));
+    private static Check check(Map<?, ?> columns) {
+        UnaryOperator<String> text = name -> Objects.toString(columns.get(name), "");
+        Map<String, String> definition = map(text.apply("definition"));
         return new Check(
-                text(row, "check_id"),
-                definition.getOrDefault("name", text(row, "check_id")),
+                text.apply("id"),
+                definition.getOrDefault("name", text.apply("id")),
                 definition.getOrDefault("notes", ""),
-                text(row, "status").toLowerCase(Locale.ROOT),
-                text(row, "output"),
-                text(row, "kind"),
+                text.apply("status").toLowerCase(Locale.ROOT),
+                text.apply("output"),
+                text.apply("kind"),
                 false);
     }
 
