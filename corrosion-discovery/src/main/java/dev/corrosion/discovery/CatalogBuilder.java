@@ -26,11 +26,11 @@ final class CatalogBuilder {
     private final Map<String, TreeMap<String, ServiceRow>> rowsByService = new HashMap<>();
 
     private final Map<String, ServiceRow> rowsByInstance = new HashMap<>();
-    private final Map<String, Set<String>> criticalChecks = new HashMap<>();
+    private final Set<String> critical = new HashSet<>();
     private final Set<String> changedServices = new HashSet<>();
     private @Nullable NodeAvailability nodes;
     private boolean servicesRead;
-    private boolean checksRead;
+
     private ServiceCatalog catalog;
 
     /** @param previous the previous catalogue, whose unchanged parts are reused */
@@ -46,6 +46,7 @@ final class CatalogBuilder {
             changedServices.addAll(catalog.servicesByKey().keySet());
             rowsByService.clear();
             rowsByInstance.clear();
+            critical.clear();
             servicesRead = true;
         }
         for (RowChanges.RowChange change : update.changes()) {
@@ -53,6 +54,9 @@ final class CatalogBuilder {
             ServiceRow row = change.exists() ? ServiceRow.parse(change.row(), warnings) : null;
             if (row != null) {
                 rowsByInstance.put(row.id(), row);
+                if (change.row().getLong("critical") > 0) {
+                    critical.add(row.id());
+                }
                 rowsByService
                         .computeIfAbsent(row.key(), service -> new TreeMap<>())
                         .put(row.id(), row);
@@ -62,6 +66,7 @@ final class CatalogBuilder {
     }
 
     private void remove(String instanceId) {
+        critical.remove(instanceId);
         ServiceRow row = rowsByInstance.remove(instanceId);
         if (row != null) {
             String service = row.key();
@@ -71,31 +76,6 @@ final class CatalogBuilder {
                 rowsByService.remove(service);
             }
             changedServices.add(service);
-        }
-    }
-
-    void applyChecks(RowChanges update) {
-        if (update.complete()) {
-            changedServices.addAll(rowsByService.keySet());
-            criticalChecks.clear();
-            checksRead = true;
-        }
-        for (RowChanges.RowChange change : update.changes()) {
-            String instance = String.valueOf(change.row().getString("instance_id"));
-            String check = String.valueOf(change.row().getString("check_id"));
-            Set<String> critical = criticalChecks.computeIfAbsent(instance, id -> new HashSet<>());
-            if (change.exists()) {
-                critical.add(check);
-            } else {
-                critical.remove(check);
-            }
-            if (critical.isEmpty()) {
-                criticalChecks.remove(instance);
-            }
-            ServiceRow row = rowsByInstance.get(instance);
-            if (row != null) {
-                changedServices.add(row.key());
-            }
         }
     }
 
@@ -117,10 +97,9 @@ final class CatalogBuilder {
      * Returns the current catalogue: the same object if nothing changed, null until services, checks and members have
      * all been read.
      */
-    @Nullable
-    ServiceCatalog build() {
+    @Nullable ServiceCatalog build() {
         NodeAvailability availability = nodes;
-        if (availability == null || !servicesRead || !checksRead) {
+        if (availability == null || !servicesRead) {
             return null;
         }
         Map<String, ServiceCatalog.ServiceEntry> changed = new HashMap<>();
@@ -176,8 +155,7 @@ final class CatalogBuilder {
 
     private Standing standing(ServiceRow row, NodeAvailability availability) {
         CorrosionServiceInstance instance = row.instance();
-        if (!(row.unhealthy() || ServiceStatus.UP.name().equals(instance.getStatus()))
-                || criticalChecks.containsKey(row.id())) {
+        if (!(row.unhealthy() || ServiceStatus.UP.name().equals(instance.getStatus())) || critical.contains(row.id())) {
             return Standing.OUT;
         }
         if (CatalogTables.CLIENT.equals(row.source()) && !availability.byId().containsKey(instance.getNodeId())) {

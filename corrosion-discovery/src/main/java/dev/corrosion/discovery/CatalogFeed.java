@@ -5,27 +5,37 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /**
- * Reads the catalogue from the database and follows its changes: services, critical checks and members. Critical checks
- * of other namespaces are included; they match no instance.
+ * Reads the catalogue from the database and follows its changes: instances and members. One query has the instances
+ * with their critical checks, so that none is callable between the arrival of its row and that of its check.
  */
 final class CatalogFeed {
 
     private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(200);
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(10);
 
-    private static final Statement CHECKS =
-            Statement.of("SELECT instance_id, check_id FROM checks WHERE status = 'CRITICAL'");
+    /** Each group is one instance. With columns outside of an aggregate, the whole query would run after each change. */
+    private static final String SERVICES = "SELECT "
+            + Arrays.stream(ServiceRow.COLUMNS.split(", "))
+                    .map(column ->
+                            column.equals("instance_id") ? "s.instance_id" : "max(s." + column + ") AS " + column)
+                    .collect(Collectors.joining(", "))
+            + ", count(c.check_id) AS critical"
+            + " FROM services s LEFT JOIN checks c ON c.instance_id = s.instance_id AND c.status = 'CRITICAL'"
+            + " WHERE s.namespace = ? GROUP BY s.instance_id";
+
     private static final Statement MEMBERS = Statement.of(NodeAvailability.QUERY);
 
     private final Corrosion corrosion;
@@ -36,15 +46,13 @@ final class CatalogFeed {
     CatalogFeed(Corrosion corrosion, DiscoveryOptions options) {
         this.corrosion = corrosion;
         this.options = options;
-        this.services = Statement.of(
-                "SELECT " + ServiceRow.COLUMNS + " FROM services WHERE namespace = ?", options.namespace());
+        this.services = Statement.of(SERVICES, options.namespace());
     }
 
     /** Reads the current catalogue. Blocks while SQLite runs the queries. */
     ServiceCatalog read() {
         CatalogBuilder builder = new CatalogBuilder(options, warnings, ServiceCatalog.EMPTY);
         builder.applyMembers(corrosion.query(MEMBERS));
-        builder.applyChecks(RowChanges.ofCompleteResult(corrosion.query(CHECKS)));
         builder.applyServices(RowChanges.ofCompleteResult(corrosion.query(services)));
         return Objects.requireNonNull(builder.build());
     }
@@ -76,13 +84,9 @@ final class CatalogFeed {
             CatalogBuilder builder = new CatalogBuilder(options, warnings, lastCatalog.get());
             Flux<Runnable> instances =
                     RowChanges.subscribe(corrosion, services).map(step -> () -> builder.applyServices(step));
-            Flux<Runnable> checks =
-                    RowChanges.subscribe(corrosion, CHECKS).map(step -> () -> builder.applyChecks(step));
             Flux<Runnable> members = corrosion.live(MEMBERS).map(rows -> () -> builder.applyMembers(rows));
-            // Raised once, after both have completed; a second error would be dropped. Live queries do not complete
-            // when the node stops.
-            Flux<Runnable> rows =
-                    Flux.merge(instances, checks).concatWith(Flux.error(RowChanges.NodeStoppedException::new));
+            // Live queries do not complete when the node stops.
+            Flux<Runnable> rows = instances.concatWith(Flux.error(RowChanges.NodeStoppedException::new));
             return Flux.merge(rows, members).handle((change, out) -> {
                 change.run();
                 ServiceCatalog now = builder.build();

@@ -1,0 +1,54 @@
+package dev.corrosion.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Statement;
+import dev.corrosion.spring.LiveStreams;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.cloud.client.ServiceInstance;
+
+/** The catalogue in memory shows an instance and its checks as one transaction has left them. */
+class CatalogTransactionTests {
+
+    @Test
+    void instanceWithCriticalCheckIsNeverCallable(@TempDir Path directory) {
+        try (Corrosion node = Corrosion.open(CorrosionOptions.builder()
+                        .database(directory.resolve("data.db"))
+                        .schema(CatalogTables.SCHEMA.sql())
+                        .port(0)
+                        .build());
+                CorrosionDiscovery discovery = new CorrosionDiscovery(node, new LiveStreams())) {
+            List<ServiceInstance> called = new CopyOnWriteArrayList<>();
+            discovery.addImmediateListener(event -> called.addAll(discovery.instances("web")));
+            for (int i = 0; i < 30; i++) {
+                node.write(
+                        ServiceRows.instance(node, "web", "w", 80),
+                        Statement.of("UPDATE services SET host = '127.0.0.1'"),
+                        Statement.of(
+                                "INSERT INTO checks (instance_id, check_id, status) VALUES ('w', 'ttl', 'CRITICAL')"));
+                awaitListed(discovery, 1);
+                node.write(Statement.of("DELETE FROM services"), Statement.of("DELETE FROM checks"));
+                awaitListed(discovery, 0);
+            }
+            assertThat(called).isEmpty();
+            assertThat(node.status().subscriptions())
+                    .filteredOn(subscription -> subscription.tables().contains("services"))
+                    .as("maintained, not run again after each change")
+                    .singleElement()
+                    .matches(subscription -> subscription.tier() < 4);
+        }
+    }
+
+    private static void awaitListed(CorrosionDiscovery discovery, int instances) {
+        await().pollInterval(Duration.ofMillis(2))
+                .until(() -> discovery.catalog().service("web").instances().size() == instances);
+    }
+}
