@@ -81,6 +81,9 @@ final class StatusCommand extends AgentCommand {
         if (status.unavailable().isPresent()) {
             return "not synchronized yet";
         }
+        if (status.missingVersions() == 0 && !status.activity().sync().synced()) {
+            return "not compared with another node";
+        }
         return status.missingVersions() == 0 ? "up to date" : status.missingVersions() + " versions are missing";
     }
 

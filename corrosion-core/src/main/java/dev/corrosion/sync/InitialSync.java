@@ -117,7 +117,10 @@ public final class InitialSync {
                 || !comparedAll
                 || facts.refused()
                 || goals.values().stream().anyMatch(goal -> goal.phase() == SyncPhase.COPYING);
-        boolean expired = !copying && isExpired(hasCluster, now - since);
+        // A new node that a seed node refuses is not the first one, however long it waits.
+        boolean expired = !copying
+                && !(start == Start.JOINING && facts.refused() && goals.isEmpty())
+                && isExpired(hasCluster, now - since);
         int sources = sources().size();
         if (sources > 0) {
             synced = !copying
@@ -135,7 +138,7 @@ public final class InitialSync {
     /** A new node that was told to wait never gives up on a cluster that exists: it would replace a node that has the data. */
     private boolean isExpired(boolean hasCluster, long elapsed) {
         if (timeout != null) {
-            return elapsed >= timeout.toNanos() && !(hasCluster && start == Start.JOINING);
+            return elapsed >= timeout.toNanos() && !(hasCluster && start != Start.MEMBER);
         }
         return elapsed >= (hasCluster ? SOURCE_TIMEOUT : SEARCH_TIMEOUT).toNanos();
     }

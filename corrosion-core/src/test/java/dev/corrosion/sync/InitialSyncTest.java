@@ -1,0 +1,53 @@
+package dev.corrosion.sync;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.protocol.SyncPhase;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Cases that the simulation does not have: nodes that refuse each other, and earlier versions. */
+class InitialSyncTest {
+
+    private static final long HOUR = Duration.ofHours(1).toNanos();
+    private static final InitialSync.Facts REFUSED = new InitialSync.Facts(Set.of(), false, true, false, false);
+
+    @Test
+    void onlyFormerMemberAnswersWhileItIsRefused() {
+        assertThat(isAvailableWhenRefused(InitialSync.Start.JOINING, null)).isFalse();
+        assertThat(isAvailableWhenRefused(InitialSync.Start.ALONE, Duration.ofSeconds(5)))
+                .isFalse();
+        assertThat(isAvailableWhenRefused(InitialSync.Start.MEMBER, Duration.ofSeconds(5)))
+                .isTrue();
+    }
+
+    private static boolean isAvailableWhenRefused(InitialSync.Start start, @Nullable Duration timeout) {
+        InitialSync sync = new InitialSync(start, timeout, 0);
+        sync.update(REFUSED, HOUR);
+        return sync.isAvailable();
+    }
+
+    @Test
+    void emptyNodeOfAnEarlierVersionIsNotTheOnlySource() {
+        ActorId empty = new ActorId(new UUID(1, 1));
+        ActorId full = new ActorId(new UUID(2, 2));
+        RangeSet versions = RangeSet.EMPTY.plus(1, 9);
+        InitialSync.Facts facts = new InitialSync.Facts(Set.of(empty, full), true, false, false, false);
+        InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
+        sync.compared(empty, SyncPhase.COMPLETE, Map.of());
+        sync.update(facts, 1);
+        sync.compared(full, SyncPhase.COMPLETE, Map.of(full, versions));
+        sync.update(facts, HOUR);
+        assertThat(sync.isAvailable()).isFalse();
+
+        sync.received(actor -> versions);
+        sync.update(facts, HOUR);
+        assertThat(sync.isSynced()).isTrue();
+    }
+}
