@@ -42,7 +42,8 @@ final class AgentOptions {
         return agents;
     }
 
-    @Nullable String token() {
+    @Nullable
+    String token() {
         return token == null || token.isEmpty() ? null : token;
     }
 

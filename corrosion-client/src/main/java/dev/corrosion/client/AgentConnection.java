@@ -182,7 +182,8 @@ final class AgentConnection implements AutoCloseable {
         return outbox;
     }
 
-    @Nullable RunningCall finish(long id) {
+    @Nullable
+    RunningCall finish(long id) {
         return calls.remove(id);
     }
 

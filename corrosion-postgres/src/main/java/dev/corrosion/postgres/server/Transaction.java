@@ -29,7 +29,8 @@ final class Transaction implements AutoCloseable {
     private static final class Mark {
         final String name;
 
-        @Nullable Savepoint savepoint;
+        @Nullable
+        Savepoint savepoint;
 
         Mark(String name) {
             this.name = name;
