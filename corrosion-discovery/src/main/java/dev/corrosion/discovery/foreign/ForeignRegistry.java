@@ -21,7 +21,7 @@ import reactor.core.scheduler.Scheduler;
  * their checks. Writes only changes of a status or of the reason of a failure, not every result. Registrations and checks are stored beside the database,
  * so they survive a restart of the node, and their rows are restored if anything else changes them.
  *
- * <p>Methods that change something return when the rows are written. If that fails, they throw a {@link CorrosionException};
+ * <p>Methods that change something return when the rows are written. If that fails, they throw a {@link dev.corrosion.CorrosionException};
  * the change stays, and is written later. Those of {@link #local()} do not wait.
  *
  * <p>Thread-safe.
