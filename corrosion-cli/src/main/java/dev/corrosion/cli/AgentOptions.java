@@ -42,8 +42,7 @@ final class AgentOptions {
         return agents;
     }
 
-    @Nullable
-    String token() {
+    @Nullable String token() {
         return token == null || token.isEmpty() ? null : token;
     }
 

@@ -182,8 +182,7 @@ final class AgentConnection implements AutoCloseable {
         return outbox;
     }
 
-    @Nullable
-    RunningCall finish(long id) {
+    @Nullable RunningCall finish(long id) {
         return calls.remove(id);
     }
 

@@ -85,8 +85,7 @@ final class JdbcConnection extends ProxyHandler {
     }
 
     @Override
-    @Nullable
-    Object call(Object self, Method method, @Nullable Object[] args) throws Throwable {
+    @Nullable Object call(Object self, Method method, @Nullable Object[] args) throws Throwable {
         switch (method.getName()) {
             case "close" -> close();
             case "abort" -> abort();

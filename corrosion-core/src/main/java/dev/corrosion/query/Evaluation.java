@@ -185,8 +185,7 @@ public final class Evaluation {
         return result == null ? 0 : result.size();
     }
 
-    @Nullable
-    KeptResult result() {
+    @Nullable KeptResult result() {
         return result;
     }
 

@@ -43,12 +43,10 @@ final class Machine {
 
     boolean allowDestructive;
 
-    @Nullable
-    Duration waitForSync;
+    @Nullable Duration waitForSync;
 
     /** Seed nodes of its node; null for the first machines of the world. */
-    @Nullable
-    List<String> seeds;
+    @Nullable List<String> seeds;
 
     /** Software that its node announces. */
     Software software = Software.current();
@@ -69,8 +67,7 @@ final class Machine {
     }
 
     /** Returns the node that runs on it, or null. */
-    @Nullable
-    NodeRun running() {
+    @Nullable NodeRun running() {
         return process;
     }
 

@@ -97,8 +97,7 @@ final class CatalogBuilder {
      * Returns the current catalogue: the same object if nothing changed, null until services, checks and members have
      * all been read.
      */
-    @Nullable
-    ServiceCatalog build() {
+    @Nullable ServiceCatalog build() {
         NodeAvailability availability = nodes;
         if (availability == null || !servicesRead) {
             return null;

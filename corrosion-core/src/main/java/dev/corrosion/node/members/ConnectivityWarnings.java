@@ -36,8 +36,7 @@ public final class ConnectivityWarnings {
     /** Members known to membership, without this node. */
     public interface Members {
 
-        @Nullable
-        MemberRecord find(ActorId id);
+        @Nullable MemberRecord find(ActorId id);
 
         List<MemberRecord> all();
     }

@@ -64,8 +64,7 @@ final class JsonObject {
      * Returns the first field that is not in the given set, or null if there is none. Ignores fields with empty values,
      * which clients send too.
      */
-    @Nullable
-    String unknown(Set<String> known) {
+    @Nullable String unknown(Set<String> known) {
         Set<String> keys = known.stream().map(JsonObject::key).collect(Collectors.toSet());
         return originalNames.entrySet().stream()
                 .filter(entry -> !isEmpty(entry.getValue()) && !keys.contains(key(entry.getKey())))
@@ -92,8 +91,7 @@ final class JsonObject {
                 || (value instanceof Number number && number.doubleValue() == 0);
     }
 
-    @Nullable
-    String text(String field) {
+    @Nullable String text(String field) {
         Object value = value(field);
         if (value == null || "".equals(value)) {
             return null;
@@ -127,21 +125,18 @@ final class JsonObject {
     }
 
     /** Returns a duration, given as a Go duration or a number of nanoseconds. */
-    @Nullable
-    Duration duration(String field) {
+    @Nullable Duration duration(String field) {
         String text = text(field);
         return text == null ? null : GoDuration.parse(field, value(field) instanceof Number ? text + "ns" : text);
     }
 
     /** Like {@link #duration}, but zero means that it is not set, as in Go. */
-    @Nullable
-    Duration optionalDuration(String field) {
+    @Nullable Duration optionalDuration(String field) {
         Duration duration = duration(field);
         return duration == null || duration.isZero() ? null : duration;
     }
 
-    @Nullable
-    JsonObject object(String field) {
+    @Nullable JsonObject object(String field) {
         Object value = value(field);
         if (value == null) {
             return null;

@@ -103,8 +103,7 @@ record ServiceColumns(Map<String, Object> service, List<Map<String, Object>> che
     /** Values by name, of a row or a JSON object. */
     interface Values {
 
-        @Nullable
-        Object get(String name);
+        @Nullable Object get(String name);
 
         default String text(String name) {
             return Objects.requireNonNull(get(name), name).toString();

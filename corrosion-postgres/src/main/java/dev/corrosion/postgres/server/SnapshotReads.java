@@ -80,8 +80,7 @@ final class SnapshotReads {
     }
 
     /** Returns a digest of the results; null if not all queries are known. */
-    @Nullable
-    String resultsOn(Connection snapshot) throws SQLException {
+    @Nullable String resultsOn(Connection snapshot) throws SQLException {
         return complete ? digest(snapshot) : null;
     }
 

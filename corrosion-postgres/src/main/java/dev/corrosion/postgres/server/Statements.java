@@ -80,8 +80,7 @@ final class Statements implements AutoCloseable {
     /**
      * Returns the columns of a statement without running it; null if it returns no rows. Types that are unknown until then are text.
      */
-    @Nullable
-    ResultColumns describe(Prepared prepared) throws SQLException {
+    @Nullable ResultColumns describe(Prepared prepared) throws SQLException {
         ResultColumns known = prepared.columns();
         if (known != null) {
             return known;

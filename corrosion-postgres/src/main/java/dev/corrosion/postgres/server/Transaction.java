@@ -29,8 +29,7 @@ final class Transaction implements AutoCloseable {
     private static final class Mark {
         final String name;
 
-        @Nullable
-        Savepoint savepoint;
+        @Nullable Savepoint savepoint;
 
         Mark(String name) {
             this.name = name;
