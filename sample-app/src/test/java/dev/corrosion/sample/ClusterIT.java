@@ -259,9 +259,11 @@ class ClusterIT {
             String id = stranger.id();
 
             await().during(Duration.ofSeconds(3))
-                    .until(() -> !gateway.aliveMembers().contains(id)
-                            && stranger.aliveMembers().isEmpty());
-            assertThat(stranger.status("/actuator/health")).isEqualTo(200);
+                    .until(() -> !gateway.aliveMembers().contains(id));
+            // It has no data, and so refuses queries.
+            assertThat(stranger.log()).doesNotContain("is ALIVE");
+            assertThat(gateway.log()).contains("is ALIVE");
+            assertThat(stranger.status("/actuator/health/liveness")).isEqualTo(200);
         }
     }
 }
