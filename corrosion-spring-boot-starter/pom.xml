@@ -15,6 +15,11 @@
     <test.has-long>true</test.has-long>
     <jooq.java17.version>3.19.35</jooq.java17.version>
     <mybatis-spring.version>4.0.0</mybatis-spring.version>
+    <!-- The compiler of the tests: the version of the libraries that Spring Boot manages. -->
+    <kotlin-maven-plugin.version>2.3.21</kotlin-maven-plugin.version>
+    <ktfmt.version>0.58</ktfmt.version>
+    <!-- Kotlin's compiler does not notice that classes are up to date. -Dkotlin.skip uses those of the last build. -->
+    <kotlin.skip>${maven.test.skip}</kotlin.skip>
   </properties>
 
   <dependencies>
@@ -67,6 +72,22 @@
       <!-- The types of a node's database -->
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <!-- Rows, parameters and listeners of applications in Kotlin -->
+      <groupId>org.jetbrains.kotlin</groupId>
+      <artifactId>kotlin-stdlib</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.kotlin</groupId>
+      <artifactId>kotlin-reflect</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.kotlinx</groupId>
+      <artifactId>kotlinx-coroutines-reactor</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -133,6 +154,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>tools.jackson.module</groupId>
+      <artifactId>jackson-module-kotlin</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <scope>test</scope>
@@ -159,4 +185,48 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- Runs after javac, so tests in Kotlin can use the helpers in Java. Main code is Java only. -->
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-maven-plugin</artifactId>
+        <version>${kotlin-maven-plugin.version}</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-compile</goal>
+            </goals>
+            <configuration>
+              <skip>${kotlin.skip}</skip>
+              <sourceDirs>
+                <sourceDir>${project.basedir}/src/test/kotlin</sourceDir>
+              </sourceDirs>
+              <jvmTarget>${java.version}</jvmTarget>
+              <javaParameters>true</javaParameters>
+              <!-- A daemon would outlive the build. -->
+              <useDaemon>false</useDaemon>
+              <args>
+                <arg>-Werror</arg>
+              </args>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <configuration>
+          <kotlin>
+            <ktfmt>
+              <version>${ktfmt.version}</version>
+              <style>KOTLINLANG</style>
+              <maxWidth>120</maxWidth>
+            </ktfmt>
+          </kotlin>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>
