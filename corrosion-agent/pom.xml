@@ -30,6 +30,13 @@
     <dependency>
       <groupId>dev.corrosion</groupId>
       <artifactId>corrosion-discovery</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- The agent calls no services. -->
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>dev.corrosion</groupId>

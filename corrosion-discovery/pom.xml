@@ -30,9 +30,9 @@
       <artifactId>re2j</artifactId>
     </dependency>
     <dependency>
+      <!-- As in the starters of other registries. The module also works if it is excluded, as in the agent. -->
       <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-loadbalancer</artifactId>
-      <optional>true</optional>
+      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
     </dependency>
     <dependency>
       <!-- Serves the Consul agent API, through which other processes register services. -->
@@ -102,12 +102,6 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Includes the cache, which must not return removed instances. -->
-      <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

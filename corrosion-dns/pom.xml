@@ -15,6 +15,13 @@
     <dependency>
       <groupId>dev.corrosion</groupId>
       <artifactId>corrosion-discovery</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- A DNS server calls no services. -->
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

@@ -69,10 +69,6 @@
       <artifactId>spring-boot-starter-jdbc</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
-    </dependency>
-    <dependency>
       <groupId>dev.corrosion</groupId>
       <artifactId>corrosion-spring-boot-starter-test</artifactId>
       <scope>test</scope>
