@@ -65,6 +65,7 @@ final class QuicContexts {
     }
 
     private Generation generation(int number, NodeIdentity identity) {
+        // Netty leaves host names to an extended trust manager. This one identifies peers by actor ID instead.
         var trust = new ReportingTrustManager(new ClusterTrustManager(identity, clock, this::revocations));
         var keys = new IdentityKeyManager(identity);
         QuicSslContext server = QuicSslContextBuilder.forServer(keys, null)
@@ -75,8 +76,6 @@ final class QuicContexts {
         QuicSslContext client = QuicSslContextBuilder.forClient()
                 .keyManager(keys, null)
                 .trustManager(trust)
-                // Peers are identified by actor ID, not by address.
-                .endpointIdentificationAlgorithm(null)
                 .applicationProtocols(PROTOCOL)
                 .build();
         return new Generation(number, identity, server, client);

@@ -34,7 +34,6 @@ final class HandshakeStarter implements AutoCloseable {
                 .handler(new QuicClientCodecBuilder()
                         .sslContext(QuicSslContextBuilder.forClient()
                                 .trustManager(InsecureTrustManagerFactory.INSTANCE)
-                                .endpointIdentificationAlgorithm(null)
                                 .applicationProtocols(QuicContexts.PROTOCOL)
                                 .build())
                         .maxIdleTimeout(60, TimeUnit.SECONDS)

@@ -36,7 +36,6 @@ final class RawClient implements AutoCloseable {
     RawClient(InetSocketAddress to, @Nullable NodeIdentity identity, String protocol) throws Exception {
         QuicSslContextBuilder tls = QuicSslContextBuilder.forClient()
                 .trustManager(InsecureTrustManagerFactory.INSTANCE)
-                .endpointIdentificationAlgorithm(null)
                 .applicationProtocols(protocol);
         if (identity != null) {
             tls.keyManager(identity.privateKey(), null, identity.certificate());

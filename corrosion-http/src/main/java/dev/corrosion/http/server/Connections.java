@@ -46,10 +46,8 @@ final class Connections extends ChannelInitializer<SocketChannel> {
     /** Maximum number of queued acknowledgements, for clients that send PING or SETTINGS frames and do not read (CVE-2019-9512). */
     private static final int MAX_QUEUED_CONTROL_FRAMES = 1000;
 
-    /** Maximum number of consecutive empty DATA frames (CVE-2019-9518), and of small CONTINUATION frames of a header. */
+    /** Maximum number of consecutive empty DATA frames (CVE-2019-9518). */
     private static final int MAX_EMPTY_DATA_FRAMES = 2;
-
-    private static final int MAX_SMALL_CONTINUATIONS = 16;
 
     /** Initial flow control window of a stream in bytes. */
     private static final int WINDOW = 1 << 20;
@@ -103,6 +101,7 @@ final class Connections extends ChannelInitializer<SocketChannel> {
 
     void http2(ChannelPipeline pipeline) {
         Uploads uploads = new Uploads();
+        // Small CONTINUATION frames are limited to 16 by default, in the versions of Netty that can limit them.
         Http2FrameCodec codec = Http2FrameCodecBuilder.forServer()
                 .initialSettings(new Http2Settings()
                         .maxConcurrentStreams(MAX_STREAMS)
@@ -112,7 +111,6 @@ final class Connections extends ChannelInitializer<SocketChannel> {
                 .encoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESETS_WINDOW_SECONDS)
                 .encoderEnforceMaxQueuedControlFrames(MAX_QUEUED_CONTROL_FRAMES)
                 .decoderEnforceMaxConsecutiveEmptyDataFrames(MAX_EMPTY_DATA_FRAMES)
-                .decoderEnforceMaxSmallContinuationFrames(MAX_SMALL_CONTINUATIONS)
                 .gracefulShutdownTimeoutMillis(CLOSING_MILLIS)
                 .build();
         pipeline.addLast(

@@ -6,6 +6,7 @@ import org.springframework.data.jdbc.core.dialect.DialectResolver.JdbcDialectPro
 import org.springframework.data.relational.core.dialect.Dialect;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcOperations;
+import org.springframework.util.ClassUtils;
 
 /** Provides the Spring Data JDBC dialect for DataSources of a node. */
 public final class CorrosionDialectProvider implements JdbcDialectProvider {
@@ -17,6 +18,13 @@ public final class CorrosionDialectProvider implements JdbcDialectProvider {
     public Optional<Dialect> getDialect(JdbcOperations operations) {
         String driver = operations.execute((ConnectionCallback<String>)
                 connection -> connection.getMetaData().getDriverName());
-        return DataSources.DRIVER_NAME.equals(driver) ? Optional.of(new CorrosionJdbcDialect()) : Optional.empty();
+        return DataSources.DRIVER_NAME.equals(driver) ? Optional.of(dialect()) : Optional.empty();
+    }
+
+    private static Dialect dialect() {
+        boolean upserts = ClassUtils.isPresent(
+                "org.springframework.data.relational.core.sql.render.UpsertRenderContext",
+                Dialect.class.getClassLoader());
+        return upserts ? new CorrosionJdbcDialect() : new DialectWithoutUpsert();
     }
 }

@@ -1,80 +1,17 @@
 package dev.corrosion.spring.data;
 
-import java.util.Collection;
-import org.springframework.data.jdbc.core.dialect.JdbcArrayColumns;
 import org.springframework.data.jdbc.core.dialect.JdbcDialect;
-import org.springframework.data.relational.core.dialect.AnsiDialect;
-import org.springframework.data.relational.core.dialect.LimitClause;
-import org.springframework.data.relational.core.dialect.LockClause;
-import org.springframework.data.relational.core.sql.LockOptions;
 import org.springframework.data.relational.core.sql.render.PostgresUpsertRenderContext;
 import org.springframework.data.relational.core.sql.render.UpsertRenderContext;
 
 /**
  * Spring Data JDBC dialect for the database of a node. Detected automatically for a DataSource of a node, unless there
- * is a bean of type {@link JdbcDialect}.
+ * is a bean of type {@link JdbcDialect}. To be declared as a bean, it needs Spring Boot 4.1 or later.
  */
-public class CorrosionJdbcDialect extends AnsiDialect implements JdbcDialect {
-
-    private static final LimitClause LIMIT = new LimitClause() {
-
-        @Override
-        public String getLimit(long limit) {
-            return "LIMIT " + limit;
-        }
-
-        @Override
-        public String getOffset(long offset) {
-            return "LIMIT -1 OFFSET " + offset;
-        }
-
-        @Override
-        public String getLimitOffset(long limit, long offset) {
-            return "LIMIT " + limit + " OFFSET " + offset;
-        }
-
-        @Override
-        public LimitClause.Position getClausePosition() {
-            return LimitClause.Position.AFTER_ORDER_BY;
-        }
-    };
-
-    /** Empty lock clause: SQLite has no row locks, and a transaction that writes has exclusive write access. */
-    private static final LockClause NO_LOCK = new LockClause() {
-
-        @Override
-        public String getLock(LockOptions lockOptions) {
-            return "";
-        }
-
-        @Override
-        public LockClause.Position getClausePosition() {
-            return LockClause.Position.AFTER_ORDER_BY;
-        }
-    };
+public class CorrosionJdbcDialect extends DialectWithoutUpsert implements JdbcDialect {
 
     /** Creates a dialect. */
     public CorrosionJdbcDialect() {}
-
-    @Override
-    public JdbcArrayColumns getArraySupport() {
-        return JdbcArrayColumns.Unsupported.INSTANCE;
-    }
-
-    @Override
-    public Collection<Object> getConverters() {
-        return ValueConverters.all();
-    }
-
-    @Override
-    public LimitClause limit() {
-        return LIMIT;
-    }
-
-    @Override
-    public LockClause lock() {
-        return NO_LOCK;
-    }
 
     @Override
     public UpsertRenderContext getUpsertRenderContext() {
