@@ -10,6 +10,7 @@ import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.SqliteVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -95,6 +96,7 @@ final class StatusReport {
                         + ": it is requested again, but no connected member has the rest")));
         warnings.addAll(parts.antiEntropy().tables().conflicts());
         warnings.addAll(parts.context().database().read(ParkedRows::warnings));
+        warnings.addAll(parts.context().database().read(SqliteVersion::warnings));
         warnings.addAll(parts.verifier().warnings());
         warnings.addAll(parts.stalls().stalled());
         warnings.addAll(parts.replication().applier().holdBack().warnings());

@@ -85,6 +85,7 @@ final class SqliteDatabase implements Database {
         boolean opened = false;
         try {
             connection = ConnectionFactory.openWriter(real, options.synchronous());
+            SqliteVersion.warnings(connection).forEach(log::warn);
             if (options.synchronous() != Synchronous.FULL) {
                 // Opened before the first commit, which could not be undone if this failed.
                 wal = FileChannel.open(wal(real), StandardOpenOption.READ, StandardOpenOption.WRITE);
