@@ -5,14 +5,17 @@ import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.DiscoveryEventPublisher;
 import dev.corrosion.spring.LiveStreams;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.client.actuator.HasFeatures;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 
 /**
  * Auto-configuration of the snapshot of the service catalogue and its events. The discovery clients have their own
@@ -38,6 +41,12 @@ public final class CorrosionDiscoveryAutoConfiguration {
             ObjectProvider<AutoServiceRegistration> registration) {
         return new DiscoveryEventPublisher(
                 discovery, publisher, registration.stream().findAny().isPresent());
+    }
+
+    @Bean
+    @ConditionalOnMissingClass("org.springframework.cloud.netflix.eureka.EurekaClientConfigBean")
+    SmartInitializingSingleton corrosionEurekaLeftovers(Environment environment) {
+        return () -> EurekaLeftovers.report(environment);
     }
 
     @Bean

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.autoconfigure;
 
+import dev.corrosion.discovery.ManagementMetadata;
 import dev.corrosion.discovery.ServiceName;
 import dev.corrosion.discovery.autoconfigure.WebServerDetails.Server;
 import dev.corrosion.discovery.registration.CorrosionManagementRegistrationCustomizer;
@@ -10,6 +11,7 @@ import dev.corrosion.discovery.registration.RegistrationBuilder;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,7 @@ final class RegistrationFactory {
         }
         if (web != null) {
             applyServer(builder, web.service(), port == null);
+            builder.defaultMetadata(() -> actuatorMetadata(web));
         }
         String scheme = properties.scheme();
         if (scheme != null) {
@@ -89,14 +92,44 @@ final class RegistrationFactory {
             applyProperty("management.port", port, given -> builder.port(given.intValue()));
         }
         applyServer(builder, web.management(), port == null);
-        InetAddress address = web.management().address();
-        if (address != null
-                && !address.isAnyLocalAddress()
-                && !address.equals(web.service().address())) {
-            builder.host(address.getHostAddress());
+        managementHost(web).ifPresent(builder::host);
+        builder.metadata(ManagementMetadata.SERVER, "true");
+        ActuatorPaths actuator = web.actuator();
+        if (actuator != null) {
+            builder.defaultMetadata(() -> actuator.metadata(web.management().contextPath()));
         }
         customizers.forEach(customizer -> customizer.customize(builder));
         return Optional.of(builder.build());
+    }
+
+    /** Returns the address of the management server, if it has one of its own. */
+    private static Optional<String> managementHost(WebServerDetails web) {
+        return Optional.ofNullable(web.management().address())
+                .filter(address -> !address.isAnyLocalAddress()
+                        && !address.equals(web.service().address()))
+                .map(InetAddress::getHostAddress);
+    }
+
+    private Map<String, String> actuatorMetadata(WebServerDetails web) {
+        ActuatorPaths actuator = web.actuator();
+        if (actuator == null) {
+            return Map.of();
+        }
+        Server server = web.management();
+        int port = server.port().getAsInt();
+        if (port == 0) {
+            return actuator.metadata(ActuatorPaths.join(web.service().contextPath(), actuator.servlet()));
+        }
+        Map<String, String> metadata = actuator.metadata(server.contextPath());
+        metadata.put(
+                ManagementMetadata.PORT,
+                String.valueOf(
+                        Objects.requireNonNullElse(properties.management().port(), port)));
+        metadata.put(ManagementMetadata.SCHEME, server.secure() ? "https" : "http");
+        managementHost(web)
+                .ifPresent(
+                        host -> metadata.put(ManagementMetadata.ADDRESS, host.contains(":") ? "[" + host + "]" : host));
+        return metadata;
     }
 
     private RegistrationBuilder registration() {

@@ -10,8 +10,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param service server of the application
  * @param management management server, if it has its own port
+ * @param actuator null if the application has none
  */
-record WebServerDetails(Server service, Server management) {
+record WebServerDetails(
+        Server service, Server management, @Nullable ActuatorPaths actuator) {
 
     /**
      * A web server.

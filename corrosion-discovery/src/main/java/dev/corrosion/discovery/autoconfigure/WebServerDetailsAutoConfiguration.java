@@ -15,12 +15,16 @@ import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /** Auto-configuration of {@link WebServerDetails} for web applications. */
 @AutoConfiguration
 @ConditionalOnWebApplication
 @ConditionalOnClass({WebServerInitializedEvent.class, ServerProperties.class})
 final class WebServerDetailsAutoConfiguration {
+
+    private static final String ACTUATOR =
+            "org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointProperties";
 
     @Bean
     WebServerPort corrosionWebServerPort() {
@@ -43,15 +47,16 @@ final class WebServerDetailsAutoConfiguration {
                                 .orElse(server.getAddress()),
                         isEnabled(managementSsl),
                         environment.getProperty("management.server.base-path", ""),
-                        port::management));
+                        port::management),
+                ClassUtils.isPresent(ACTUATOR, null) ? ActuatorPaths.of(environment, contextPath.servlet()) : null);
     }
 
     private static boolean isEnabled(@Nullable Ssl ssl) {
         return ssl != null && ssl.isEnabled();
     }
 
-    /** Common prefix of the application's paths. */
-    record ContextPath(String path) {}
+    /** Common prefix of the application's paths, and the path of the dispatcher servlet below it. */
+    record ContextPath(String path, String servlet) {}
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
@@ -59,7 +64,9 @@ final class WebServerDetailsAutoConfiguration {
 
         @Bean
         ContextPath corrosionContextPath(Environment environment) {
-            return new ContextPath(environment.getProperty("server.servlet.context-path", ""));
+            return new ContextPath(
+                    environment.getProperty("server.servlet.context-path", ""),
+                    environment.getProperty("spring.mvc.servlet.path", ""));
         }
     }
 
@@ -69,7 +76,7 @@ final class WebServerDetailsAutoConfiguration {
 
         @Bean
         ContextPath corrosionContextPath(Environment environment) {
-            return new ContextPath(environment.getProperty("spring.webflux.base-path", ""));
+            return new ContextPath(environment.getProperty("spring.webflux.base-path", ""), "");
         }
     }
 }

@@ -10,6 +10,7 @@ import dev.corrosion.http.ApiResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.springframework.boot.json.JsonWriter;
 
 /** {@code GET /v1/prometheus/targets}: all instances in the form that Prometheus' {@code http_sd_configs} reads. */
@@ -59,13 +60,21 @@ public final class PrometheusTargets implements ApiExtension {
         List<String> services = call.parameters().getOrDefault(SERVICE, List.of());
         List<String> tags = call.parameters().getOrDefault(TAG, List.of());
         boolean onlyHealthy = flag(call.query().getOrDefault(HEALTHY, "false"));
-        List<Map<String, Object>> targets = catalog.instances(namespace).stream()
+        List<Target> selected = catalog.instances(namespace).stream()
                 .filter(instance -> services.isEmpty()
                         || services.stream().anyMatch(name -> ServiceName.same(name, instance.service())))
                 .filter(instance -> tags.stream().allMatch(tag -> hasTag(instance, tag)))
                 .filter(instance -> !onlyHealthy || instance.chosen())
                 .map(Target::of)
                 .filter(Target::hasAddress)
+                .toList();
+        // An application and its management server have the same metrics, which must not be counted twice.
+        Set<String> servers = selected.stream()
+                .filter(Target::replacesItsApplication)
+                .map(Target::address)
+                .collect(Collectors.toSet());
+        List<Map<String, Object>> targets = selected.stream()
+                .filter(target -> target.replacesItsApplication() || !servers.contains(target.address()))
                 .map(Target::toJson)
                 .toList();
         return ApiResponse.json(OK, JSON.writeToString(targets));

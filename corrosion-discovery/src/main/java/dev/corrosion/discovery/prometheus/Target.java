@@ -1,11 +1,13 @@
 package dev.corrosion.discovery.prometheus;
 
+import dev.corrosion.discovery.ManagementMetadata;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.springframework.util.StringUtils;
 
 /**
  * An instance as a target of Prometheus.
@@ -16,22 +18,24 @@ record Target(Instance instance, long port) {
 
     private static final String META = "__meta_corrosion_";
 
-    /** Metadata of applications whose metrics are not at the port of their service. Spring Boot Admin uses the same names. */
-    private static final String MANAGEMENT_PORT = "management.port";
-
-    private static final String MANAGEMENT_PATH = "management.context-path";
-
-    /** Metadata with the path of the metrics. */
-    private static final String METRICS_PATH = "metrics-path";
-
     private static final Pattern NOT_IN_LABELS = Pattern.compile("[^a-zA-Z0-9_]");
     private static final Pattern PORT = Pattern.compile("[1-9][0-9]{0,4}");
     private static final int MAX_PORT = 65_535;
 
     static Target of(Instance instance) {
-        String management = instance.metadata().getOrDefault(MANAGEMENT_PORT, "");
+        String management = instance.metadata().getOrDefault(ManagementMetadata.PORT, "");
         long port = PORT.matcher(management).matches() ? Long.parseLong(management) : instance.port();
         return new Target(instance, port <= MAX_PORT ? port : 0);
+    }
+
+    String address() {
+        return bracketed(instance.metadata().getOrDefault(ManagementMetadata.ADDRESS, instance.host())) + ":" + port;
+    }
+
+    /** Returns false if the user has given the port as metadata, and so has asked for the application as a target. */
+    boolean replacesItsApplication() {
+        return instance.metadata().containsKey(ManagementMetadata.SERVER)
+                && !instance.metadata().containsKey(ManagementMetadata.PORT);
     }
 
     boolean hasAddress() {
@@ -41,7 +45,7 @@ record Target(Instance instance, long port) {
     /** Returns an element of the response: addresses, and the labels that they have in common. */
     Map<String, Object> toJson() {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("targets", List.of(bracketed(instance.host()) + ":" + port));
+        json.put("targets", List.of(address()));
         json.put("labels", labels());
         return json;
     }
@@ -67,17 +71,20 @@ record Target(Instance instance, long port) {
         if (!path.isEmpty()) {
             labels.put("__metrics_path__", path);
         }
-        if ("true".equals(instance.metadata().get("secure"))) {
+        String scheme = instance.metadata().get(ManagementMetadata.SCHEME);
+        if (scheme != null) {
+            labels.put("__scheme__", scheme);
+        } else if ("true".equals(instance.metadata().get("secure"))) {
             labels.put("__scheme__", "https");
         }
         return labels;
     }
 
     private String path() {
-        String path = instance.metadata().getOrDefault(METRICS_PATH, "");
-        String management = instance.metadata().getOrDefault(MANAGEMENT_PATH, "");
+        String path = instance.metadata().getOrDefault(ManagementMetadata.METRICS_PATH, "");
+        String management = instance.metadata().getOrDefault(ManagementMetadata.PATH, "");
         if (path.isEmpty() && !management.isEmpty()) {
-            path = management + "/prometheus";
+            path = StringUtils.trimTrailingCharacter(management, '/') + "/prometheus";
         }
         return path.isEmpty() || path.startsWith("/") ? path : "/" + path;
     }

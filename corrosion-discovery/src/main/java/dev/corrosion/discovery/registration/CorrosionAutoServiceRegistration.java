@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,7 @@ import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
+import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -38,6 +40,14 @@ import reactor.core.scheduler.Schedulers;
 public final class CorrosionAutoServiceRegistration implements AutoServiceRegistration, SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionAutoServiceRegistration.class);
+
+    /** As in an external servlet container, or in a test with a mock of the server. */
+    private static final HealthReport NO_PORT = new HealthReport(
+            ServiceStatus.DOWN, "the port of this web application is unknown; set corrosion.discovery.port");
+
+    private static final String SERVLET_CONTEXT = "org.springframework.web.context.WebApplicationContext";
+    private static final String REACTIVE_CONTEXT =
+            "org.springframework.boot.web.context.reactive.ReactiveWebApplicationContext";
 
     private final ApplicationContext context;
     private final CorrosionServiceRegistry registry;
@@ -212,11 +222,22 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
 
     /** Starts the health checks, which run only while the application is registered, and returns the current health. */
     private HealthReport startHealthChecks() {
+        if (registration.getPort() == 0 && isWebApplication()) {
+            log.warn("Registering {} as DOWN: {}", registration.getServiceId(), NO_PORT.detail());
+            return NO_PORT;
+        }
         if (health == null) {
             return HealthReport.UP;
         }
         health.start();
         return published(health.check());
+    }
+
+    private boolean isWebApplication() {
+        ClassLoader loader = context.getClassLoader();
+        return Stream.of(SERVLET_CONTEXT, REACTIVE_CONTEXT)
+                .anyMatch(type -> ClassUtils.isPresent(type, loader)
+                        && ClassUtils.resolveClassName(type, loader).isInstance(context));
     }
 
     /** Marks the failure of an indicator, which all instances may share, so that the instance remains a last resort. */

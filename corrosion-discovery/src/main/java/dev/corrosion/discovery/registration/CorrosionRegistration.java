@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
 /**
- * An instance registered by this node. Immutable except for the port, which is known only after the web server has
+ * An instance registered by this node. Immutable except for the ports, which are known only after the web servers have
  * started, and for the host if it is the address of the node, which may change.
  *
  * <p>The default instance ID is {@code service:node:port}. It is unique, and stays the same after a restart on the same
@@ -31,6 +31,7 @@ public final class CorrosionRegistration implements Registration {
     private final int weight;
     private final List<String> tags;
     private final Map<String, String> ownMetadata;
+    private final Supplier<Map<String, String>> defaultMetadata;
     private final ServiceStatus initialStatus;
 
     CorrosionRegistration(RegistrationBuilder builder) {
@@ -42,6 +43,7 @@ public final class CorrosionRegistration implements Registration {
         this.port = builder.port;
         this.scheme = builder.scheme;
         this.ownMetadata = Map.copyOf(builder.metadata);
+        this.defaultMetadata = builder.defaultMetadata;
         this.zone = valueOrMetadata(builder.zone, "zone");
         this.group = valueOrMetadata(builder.group, "group");
         this.version = valueOrMetadata(builder.version, "version");
@@ -139,7 +141,7 @@ public final class CorrosionRegistration implements Registration {
      */
     @Override
     public Map<String, String> getMetadata() {
-        Map<String, String> all = new TreeMap<>(ownMetadata);
+        Map<String, String> all = ownMetadata();
         all.put("secure", String.valueOf(isSecure()));
         all.put("weight", String.valueOf(weight));
         putUnlessEmpty(all, "zone", zone);
@@ -162,7 +164,10 @@ public final class CorrosionRegistration implements Registration {
 
     /** Returns the given metadata without the entries derived from other fields. */
     Map<String, String> ownMetadata() {
-        return ownMetadata;
+        Map<String, String> all = new TreeMap<>(defaultMetadata.get());
+        all.keySet().removeIf(key -> ownMetadata.containsKey(key.replace('.', '-')));
+        all.putAll(ownMetadata);
+        return all;
     }
 
     @Override

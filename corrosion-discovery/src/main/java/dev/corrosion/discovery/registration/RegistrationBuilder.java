@@ -40,6 +40,7 @@ public final class RegistrationBuilder {
     String version = "";
     Set<String> tags = new LinkedHashSet<>();
     Map<String, String> metadata = new LinkedHashMap<>();
+    Supplier<Map<String, String>> defaultMetadata = Map::of;
     ServiceStatus initialStatus = ServiceStatus.UP;
     private @Nullable Integer weight;
 
@@ -153,6 +154,15 @@ public final class RegistrationBuilder {
     public RegistrationBuilder metadata(Map<String, String> all) {
         metadata = new LinkedHashMap<>();
         all.forEach(this::metadata);
+        return this;
+    }
+
+    /**
+     * Sets metadata that is not known yet; evaluated on each use. An entry is left out if the other metadata has its
+     * key, also with hyphens in place of dots.
+     */
+    public RegistrationBuilder defaultMetadata(Supplier<Map<String, String>> later) {
+        this.defaultMetadata = later;
         return this;
     }
 

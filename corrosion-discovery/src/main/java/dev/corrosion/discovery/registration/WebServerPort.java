@@ -15,7 +15,7 @@ public final class WebServerPort implements ApplicationListener<WebServerInitial
     public void onApplicationEvent(WebServerInitializedEvent event) {
         String namespace = event.getApplicationContext().getServerNamespace();
         if (namespace == null || namespace.isEmpty()) {
-            port = event.getWebServer().getPort();
+            port = Math.max(0, event.getWebServer().getPort());
         } else if (MANAGEMENT.equals(namespace)) {
             managementPort = event.getWebServer().getPort();
         }

@@ -83,9 +83,12 @@ class RegistrationAutoConfigurationTests {
         assertThat(port).isNotEqualTo(management);
         assertThat(applications.services("service || ' ' || port || ' ' || tags || ' ' || metadata"))
                 .containsExactly(
-                        "orders " + port + " [\"fast\",\"new\",\"custom\"] {\"contextPath\":\"/shop\",\"k\":\"v\"}",
+                        "orders " + port + " [\"fast\",\"new\",\"custom\"] {\"contextPath\":\"/shop\",\"k\":\"v\","
+                                + "\"management.context-path\":\"/manage/actuator\",\"management.port\":\"" + management
+                                + "\",\"management.scheme\":\"http\"}",
                         "orders-management " + management
-                                + " [\"management\",\"extra\"] {\"contextPath\":\"/manage\",\"k\":\"v\"}");
+                                + " [\"management\",\"extra\"] {\"contextPath\":\"/manage\",\"k\":\"v\","
+                                + "\"management-server\":\"true\",\"management.context-path\":\"/manage/actuator\"}");
         assertThat(applications.services(
                         "namespace || ' ' || zone || ' ' || service_group || ' ' || version || ' ' || weight"))
                 .containsOnly("test a blue 1.2 3");
@@ -108,6 +111,32 @@ class RegistrationAutoConfigurationTests {
                 "spring.application.name=Order Service",
                 "management.server.port=0");
         assertThat(applications.services("service")).containsExactly("Order-Service", "Order-Service-management");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SERVLET, server.port=-1, true", "REACTIVE, corrosion.discovery.port=0, false"})
+    void webApplicationWithoutPortIsDown(WebApplicationType type, String port, boolean health, CapturedOutput output) {
+        applications.run(type, Customizers.class, port, "corrosion.discovery.health.enabled=" + health);
+        assertThat(applications.services("port || ' ' || status")).containsExactly("0 DOWN");
+        assertThat(output.getOut()).contains("set corrosion.discovery.port");
+    }
+
+    @Test
+    void namesPropertiesOfEurekaWithoutTheirValues(CapturedOutput output) {
+        applications.run(
+                WebApplicationType.NONE,
+                Customizers.class,
+                "eureka.client.serviceUrl.defaultZone=http://user:hidden@127.0.0.1/eureka",
+                "eureka.client.registerWithEureka=false",
+                "eureka.instance.metadata-map.team=${undefined}",
+                "eureka.instance.lease-renewal-interval-in-seconds=5");
+        assertThat(output.getOut())
+                .contains(
+                        "eureka.client.service-url (use corrosion.cluster.bootstrap)",
+                        "eureka.client.register-with-eureka (use corrosion.discovery.register)",
+                        "eureka.instance.metadata-map (use corrosion.discovery.metadata)",
+                        "eureka.instance.lease-renewal-interval-in-seconds")
+                .doesNotContain("hidden");
     }
 
     @Test

@@ -97,6 +97,22 @@ class PrometheusTargetsTests {
     }
 
     @Test
+    void applicationWithManagementServerIsScrapedOnce() throws Exception {
+        insert("e", "shop", "127.0.0.1", 8080, "UP", "[]", """
+                {"management.port": "9090", "management.address": "127.0.0.2", "management.scheme": "https",
+                 "management.context-path": "/"}""");
+        insert("f", "shop-management", "127.0.0.2", 9090, "UP", "[]", "{\"management-server\": \"true\"}");
+        try {
+            assertThat(get("")).containsOnlyOnce("127.0.0.2:9090").contains("shop-management");
+            JSONAssert.assertEquals("""
+                    [{"targets": ["127.0.0.2:9090"], "labels": {"__scheme__": "https", "__metrics_path__": "/prometheus"}}]
+                    """, get("service=shop"), false);
+        } finally {
+            node.write(Statement.of("DELETE FROM services WHERE instance_id IN ('e', 'f')"));
+        }
+    }
+
+    @Test
     void instancesHaveLabels() throws Exception {
         JSONAssert.assertEquals("""
                 [{"targets": ["10.0.0.7:8080"], "labels": {
