@@ -21,6 +21,12 @@
       <artifactId>sqlite-jdbc</artifactId>
     </dependency>
     <dependency>
+      <!-- Value classes as parameters -->
+      <groupId>org.jetbrains.kotlin</groupId>
+      <artifactId>kotlin-reflect</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-classes-quic</artifactId>
     </dependency>

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Values may be {@code null}, {@link String}, {@code byte[]}, {@link Boolean} (stored as 0 or 1), any {@link Number}
  * (integers exactly, others as REAL), {@link Enum} (stored by name), {@link java.util.UUID}, {@link ActorId} and the {@code java.time}
- * types (stored as ISO text).
+ * types (stored as ISO text). A value class of Kotlin is stored as its content.
  *
  * @param sql exactly one statement
  * @param parameters positional values in order

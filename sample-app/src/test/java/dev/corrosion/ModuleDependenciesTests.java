@@ -37,6 +37,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.client",
                             "dev.corrosion.client.protocol.SessionCodec",
+                            "dev.corrosion.sql.ValueClass",
                             "dev.corrosion.delivery")),
             Map.entry(
                     "http",
@@ -128,6 +129,12 @@ class ModuleDependenciesTests {
         Set<String> expected = new HashSet<>(ALLOWED.keySet());
         expected.add(CORE);
         assertThat(modules.keySet()).isEqualTo(expected);
+    }
+
+    /** So the tests of all modules but the core and the starter show that the product works without Kotlin. */
+    @Test
+    void bringsNoKotlin() {
+        assertThat(getClass().getResource("/kotlin/Metadata.class")).isNull();
     }
 
     /** Runtimes without the module jdk.random, such as the JRE of Eclipse Temurin, have no default generator. */

@@ -1,6 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.sql.ValueClass;
 import dev.corrosion.store.Database;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,7 +48,7 @@ final class JdbcParameters {
     /** Stores the argument of a setter of {@link PreparedStatement}. */
     void set(Method setter, @Nullable Object[] args) throws SQLException {
         int index = ProxyHandler.argument(args, 0, Integer.class);
-        Object value = args.length > 1 && !setter.getName().equals("setNull") ? args[1] : null;
+        Object value = args.length > 1 && !setter.getName().equals("setNull") ? plain(index, args[1]) : null;
         uuids.remove(index);
         if (value instanceof UUID) {
             uuids.add(index);
@@ -73,6 +74,14 @@ final class JdbcParameters {
             // The target type of setObject is ignored: each Java class has one form.
             Calendar calendar = args.length > 2 && args[2] instanceof Calendar given ? given : null;
             values.put(index, stored(index, value, calendar));
+        }
+    }
+
+    private static @Nullable Object plain(int index, @Nullable Object value) throws SQLException {
+        try {
+            return ValueClass.plain(value);
+        } catch (IllegalArgumentException e) {
+            throw new SQLDataException("parameter " + index + ": " + e.getMessage(), "22000", e);
         }
     }
 

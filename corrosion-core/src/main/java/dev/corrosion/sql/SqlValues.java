@@ -110,6 +110,8 @@ public final class SqlValues {
             return calendar.toInstant().toString();
         } else if (value instanceof Locale locale) {
             return locale.toLanguageTag();
+        } else if (ValueClass.of(value.getClass()) != null) {
+            return stored(ValueClass.plain(value));
         } else if (value instanceof UUID
                 || value instanceof ActorId
                 || value instanceof CharSequence

@@ -2,6 +2,7 @@ package dev.corrosion.spring;
 
 import dev.corrosion.JavaValues;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.ValueClass;
 import java.net.URI;
 import java.net.URL;
 import java.nio.ByteBuffer;
@@ -29,6 +30,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.converter.Converter;
 import org.springframework.format.datetime.standard.DateTimeFormatterRegistrar;
 import org.springframework.format.support.DefaultFormattingConversionService;
+import org.springframework.util.ConcurrentReferenceHashMap;
 
 /**
  * Converts values between Java types and SQLite's storage types, in both directions. Immutable and thread-safe.
@@ -37,7 +39,7 @@ import org.springframework.format.support.DefaultFormattingConversionService;
  * 16 bytes, and instants from milliseconds. Other types, such as records, lists and maps, are stored as JSON text if a
  * {@link CorrosionJson} is available. Custom converters take precedence: a converter from text, a number or bytes is
  * used for reading, and a converter to text, a number or bytes from a type that SQLite does not support is used for
- * writing.
+ * writing. A value class of Kotlin is converted as its content.
  */
 public final class CorrosionConversions {
 
@@ -46,6 +48,7 @@ public final class CorrosionConversions {
 
     private final DefaultFormattingConversionService service = new DefaultFormattingConversionService(false);
     private final Map<Class<?>, Converter<Object, ?>> writers = new LinkedHashMap<>();
+    private final Map<ResolvableType, ObjectShape.Target> contents = new ConcurrentReferenceHashMap<>();
     private final List<Class<?>> readable;
     private final @Nullable CorrosionJson json;
 
@@ -94,9 +97,14 @@ public final class CorrosionConversions {
     }
 
     /** Converts the value of a column to the given type. */
-    @Nullable Object read(Object value, ResolvableType type) {
+    @Nullable
+    Object read(@Nullable Object value, ResolvableType type) {
         Class<?> wanted = type.resolve(Object.class);
-        if (wanted == Object.class || (wanted.isInstance(value) && !type.hasGenerics())) {
+        ValueClass valueClass = readable.contains(wanted) ? null : ValueClass.of(wanted);
+        if (valueClass != null) {
+            return readContent(value, type, valueClass);
+        }
+        if (value == null || wanted == Object.class || (wanted.isInstance(value) && !type.hasGenerics())) {
             return value;
         }
         if (isComposite(wanted) && value instanceof String text) {
@@ -112,6 +120,16 @@ public final class CorrosionConversions {
         return isReadAsByJdbc(value, wanted) ? JavaValues.read(value, wanted) : service.convert(value, wanted);
     }
 
+    private @Nullable Object readContent(@Nullable Object value, ResolvableType type, ValueClass valueClass) {
+        Class<?> counterpart = valueClass.counterpart();
+        if (counterpart != null) {
+            return value == null ? null : valueClass.wrap(read(value, ResolvableType.forClass(counterpart)));
+        }
+        ObjectShape.Target target = contents.computeIfAbsent(type, KotlinShapes::content);
+        Object content = value == null && target.nullable() ? null : read(value, target.type());
+        return content == null && !target.nullable() ? null : valueClass.wrap(content);
+    }
+
     /**
      * Returns whether a value is read by {@link JavaValues} instead of Spring's conversion service. That service does
      * not read a {@link Date} in the formats in which it is written, nor all formats of JPA, such as a date in
@@ -124,7 +142,8 @@ public final class CorrosionConversions {
     }
 
     /** Converts a parameter to a type that {@link Statement} supports. */
-    @Nullable Object write(@Nullable Object value) {
+    @Nullable
+    Object write(@Nullable Object value) {
         if (value == null || isNative(value.getClass())) {
             return value;
         }
@@ -132,6 +151,10 @@ public final class CorrosionConversions {
             if (writer.getKey().isInstance(value)) {
                 return writer.getValue().convert(value);
             }
+        }
+        ValueClass valueClass = ValueClass.of(value.getClass());
+        if (valueClass != null) {
+            return write(valueClass.unwrap(value));
         }
         if (value instanceof Date || value instanceof Calendar || value instanceof Locale) {
             return value; // converted by Statement
@@ -151,7 +174,8 @@ public final class CorrosionConversions {
     /** Converts the parameters of a statement. */
     Statement write(Statement statement) {
         if (!statement.parameters().isEmpty()) {
-            @Nullable Object[] values = statement.parameters().stream().map(this::write).toArray();
+            @Nullable
+            Object[] values = statement.parameters().stream().map(this::write).toArray();
             return Statement.of(statement.sql(), values);
         }
         if (!statement.named().isEmpty()) {
@@ -164,7 +188,7 @@ public final class CorrosionConversions {
 
     /** Returns whether rows are mapped to this type from a single column instead of one column per property. */
     boolean isSingleColumn(Class<?> type) {
-        return !isComposite(type) || isContainer(type);
+        return !isComposite(type) || isContainer(type) || ValueClass.of(type) != null;
     }
 
     private boolean isComposite(Class<?> type) {

@@ -65,12 +65,9 @@ final class RowMappers {
         }
     }
 
-    /** Converts the value of a column to the given type; null for NULL. */
+    /** Converts the value of a column to the given type; null for NULL, unless a value class can hold it. */
     static @Nullable Object convert(Row row, int column, ResolvableType type, CorrosionConversions conversions) {
         Object value = row.get(column);
-        if (value == null) {
-            return null;
-        }
         try {
             return conversions.read(value, type);
         } catch (CorrosionException e) {
@@ -78,7 +75,7 @@ final class RowMappers {
         } catch (RuntimeException e) {
             throw new RowMappingException(
                     "Cannot convert column " + row.columns().get(column) + " with "
-                            + value.getClass().getSimpleName() + " '" + value + "' to "
+                            + (value == null ? "NULL" : value.getClass().getSimpleName() + " '" + value + "'") + " to "
                             + type.toClass().getSimpleName() + ": " + e.getMessage(),
                     e);
         }

@@ -194,7 +194,7 @@ public final class CorrosionAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean
         CorrosionJson corrosionJson(ObjectProvider<JsonMapper> mapper) {
-            return new JacksonJson(mapper.getIfUnique(JsonMapper::shared));
+            return new JacksonJson(mapper.getIfUnique(JacksonJson::defaultMapper));
         }
     }
 }
