@@ -30,6 +30,7 @@ import dev.corrosion.node.antientropy.SyncProgress;
 import dev.corrosion.node.antientropy.SyncServer;
 import dev.corrosion.node.members.MemberStore;
 import dev.corrosion.node.members.Membership;
+import dev.corrosion.node.members.SeedRegistry;
 import dev.corrosion.node.members.SeedResolver;
 import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.Bandwidth;
@@ -72,6 +73,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
@@ -104,10 +106,15 @@ final class CorrosionNode implements Corrosion {
     private final NodeOperations operations;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** Opens the database, then the transport, then all other components. Closes what is open if one of them fails. */
     static CorrosionNode open(CorrosionOptions options, SnapshotPolicy policy, Host host) {
+        return open(options, policy, host, null);
+    }
+
+    /** Opens the database, then the transport, then all other components. Closes what is open if one of them fails. */
+    static CorrosionNode open(
+            CorrosionOptions options, SnapshotPolicy policy, Host host, @Nullable SeedRegistry registry) {
         ClusterBinding binding = ClusterBinding.of(options, () -> ClusterTransport.seeds(options));
-        SeedResolver seeds = new SeedResolver(options.cluster().bootstrap(), host.newExecutor("seeds", 1, 1));
+        SeedResolver seeds = new SeedResolver(options.cluster().bootstrap(), registry, host.newExecutor("seeds", 1, 1));
         Replica replica = new Replica(host::newActorId, options.keepIdentity());
         Database database = host.openDatabase(options, replica);
         try {

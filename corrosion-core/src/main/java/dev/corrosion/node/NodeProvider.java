@@ -3,12 +3,15 @@ package dev.corrosion.node;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.SchemaPlan;
+import dev.corrosion.node.members.SeedRegistry;
 import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.spi.CorrosionProvider;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseLock;
 import dev.corrosion.transport.TransportFactory;
+import java.nio.file.Path;
 
 /** Opens {@link CorrosionNode}s. */
 public final class NodeProvider implements CorrosionProvider {
@@ -32,6 +35,18 @@ public final class NodeProvider implements CorrosionProvider {
     @Override
     public Corrosion open(CorrosionOptions options) {
         return CorrosionNode.open(options, SnapshotPolicy.DEFAULT, host);
+    }
+
+    /** Opens a node that finds its peers in a registry, and is listed there until it is closed. */
+    public Corrosion open(CorrosionOptions options, SeedRegistry registry) {
+        Corrosion node = CorrosionNode.open(options, SnapshotPolicy.DEFAULT, host, registry);
+        registry.register(node.status().address());
+        return node;
+    }
+
+    /** Returns whether a node of any process has this database open. A node that opens it at the same moment may fail. */
+    public static boolean isOpen(Path database) {
+        return DatabaseLock.isTaken(database);
     }
 
     @Override

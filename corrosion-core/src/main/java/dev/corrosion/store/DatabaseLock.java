@@ -16,7 +16,7 @@ import java.nio.file.StandardOpenOption;
  * handle of it. The first one, the gate, excludes other nodes in this process: an attempt that fails there never
  * touches the second one, which excludes other processes.
  */
-final class DatabaseLock implements AutoCloseable {
+public final class DatabaseLock implements AutoCloseable {
 
     private final RenewableFileLock gate;
     private final RenewableFileLock lock;
@@ -24,6 +24,19 @@ final class DatabaseLock implements AutoCloseable {
     private DatabaseLock(RenewableFileLock gate, RenewableFileLock lock) {
         this.gate = gate;
         this.lock = lock;
+    }
+
+    /** Returns whether a node has the lock, by taking it for a moment. */
+    public static boolean isTaken(Path database) {
+        try {
+            take(database).close();
+            return false;
+        } catch (CorrosionException e) {
+            if (e.getCause() != null) {
+                throw e;
+            }
+            return true;
+        }
     }
 
     static DatabaseLock take(Path database) {

@@ -145,7 +145,8 @@ public final class Membership implements MemberView {
 
     /** Starts with the members stored by the previous run. */
     public void start(List<MemberRecord> remembered) {
-        loop.execute(() -> handle(new SwimEvent.Start(remembered)));
+        SwimEvent start = new SwimEvent.Start(seeds.update(remembered));
+        loop.execute(() -> handle(start));
     }
 
     /** Replaces the set of banned members: they are excluded, whatever other members say. */
@@ -383,7 +384,9 @@ public final class Membership implements MemberView {
         } else if (effect instanceof SwimEffect.StreamPing ping) {
             ask(ping.to(), ping.packet());
         } else if (effect instanceof SwimEffect.Exchange exchange) {
-            ask(exchange.with(), withSoftware(exchange.view()));
+            if (seeds.mayContact(exchange.with()) || isPresentAt(exchange.with())) {
+                ask(exchange.with(), withSoftware(exchange.view()));
+            }
         } else if (effect instanceof SwimEffect.StartTimer timer) {
             loop.schedule(timer.delay(), () -> handle(new SwimEvent.TimerFired(timer.timer())));
         } else if (effect instanceof SwimEffect.ResolveSeeds) {
@@ -400,6 +403,12 @@ public final class Membership implements MemberView {
         } else if (effect instanceof SwimEffect.IdentityConflict seen) {
             conflict(seen.address());
         }
+    }
+
+    private boolean isPresentAt(InetSocketAddress address) {
+        return shown.values().stream()
+                .map(Shown::record)
+                .anyMatch(member -> member.isPresent() && member.address().equals(address));
     }
 
     private void selfChanged(MemberRecord after) {

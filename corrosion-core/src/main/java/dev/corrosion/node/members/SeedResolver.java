@@ -2,6 +2,7 @@ package dev.corrosion.node.members;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Member;
 import dev.corrosion.protocol.MemberRecord;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +42,7 @@ public final class SeedResolver implements AutoCloseable {
     record Found(List<InetSocketAddress> addresses, List<String> unknown) {}
 
     private final List<Seed> seeds;
+    private final @Nullable SeedRegistry registry;
     private final AtomicBoolean running = new AtomicBoolean();
     private final ExecutorService executor;
     private volatile Found found;
@@ -51,8 +54,14 @@ public final class SeedResolver implements AutoCloseable {
      * @throws CorrosionException if an entry is not {@code host}, {@code host:port} or {@code [ipv6]:port}
      */
     public SeedResolver(List<String> bootstrap, ExecutorService executor) {
+        this(bootstrap, null, executor);
+    }
+
+    /** @param registry replaces the configured addresses, unless it is null; closed with this resolver */
+    public SeedResolver(List<String> bootstrap, @Nullable SeedRegistry registry, ExecutorService executor) {
         this.executor = executor;
-        this.seeds = parse(bootstrap);
+        this.registry = registry;
+        this.seeds = registry == null ? parse(bootstrap) : List.of();
         this.found = new Found(List.of(), List.of());
     }
 
@@ -92,7 +101,7 @@ public final class SeedResolver implements AutoCloseable {
 
     /** Resolves all seed nodes and passes the addresses on; names that cannot be resolved are left out. */
     public void resolve(Consumer<List<InetSocketAddress>> consumer) {
-        if (seeds.isEmpty() || !running.compareAndSet(false, true)) {
+        if ((seeds.isEmpty() && registry == null) || !running.compareAndSet(false, true)) {
             return;
         }
         try {
@@ -125,6 +134,25 @@ public final class SeedResolver implements AutoCloseable {
         return others.isEmpty() && !last.addresses().isEmpty() && last.unknown().isEmpty();
     }
 
+    /** Returns the members of the last run; with a registry, those that are not listed have left. Not on the event loop. */
+    List<MemberRecord> update(List<MemberRecord> remembered) {
+        if (registry == null) {
+            return remembered;
+        }
+        List<InetSocketAddress> running = lookUp();
+        // Incarnation 0 is overridden by any other statement.
+        return remembered.stream()
+                .map(member -> member.state() == Member.State.LEFT || running.contains(member.address())
+                        ? member
+                        : member.with(Member.State.LEFT, 0))
+                .toList();
+    }
+
+    /** Returns whether this node may look for members at an address at which none is present. */
+    boolean mayContact(InetSocketAddress address) {
+        return registry == null || found.addresses().contains(address);
+    }
+
     /** Returns whether no seed nodes are configured. */
     public boolean isEmpty() {
         return seeds.isEmpty();
@@ -133,10 +161,13 @@ public final class SeedResolver implements AutoCloseable {
     @Override
     public void close() {
         executor.shutdownNow();
+        if (registry != null) {
+            registry.close();
+        }
     }
 
     private List<InetSocketAddress> lookUp() {
-        Set<InetSocketAddress> addresses = new LinkedHashSet<>();
+        Set<InetSocketAddress> addresses = new LinkedHashSet<>(registry == null ? List.of() : registry.addresses());
         List<String> unknown = new ArrayList<>();
         for (Seed seed : seeds) {
             try {
