@@ -32,8 +32,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-test</artifactId>
+      <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -63,6 +63,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- The dialect of a node's database -->
       <groupId>org.springframework.data</groupId>
       <artifactId>spring-data-jdbc</artifactId>

@@ -38,6 +38,8 @@ class ModuleDependenciesTests {
                             "dev.corrosion.client",
                             "dev.corrosion.client.protocol.SessionCodec",
                             "dev.corrosion.sql.ValueClass",
+                            "dev.corrosion.node.NodeProvider",
+                            "dev.corrosion.node.members.SeedRegistry",
                             "dev.corrosion.delivery")),
             Map.entry(
                     "http",

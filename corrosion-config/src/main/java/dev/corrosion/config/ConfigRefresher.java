@@ -41,7 +41,7 @@ final class ConfigRefresher implements SmartLifecycle {
 
     private final Corrosion corrosion;
     private final ContextRefresher refresher;
-    private final Map<CorrosionConfigDataResource, List<Entry>> applied;
+    private final Map<ConfigSelection, List<Entry>> applied;
 
     /** All rows by namespace, as far as they have been received. */
     private final Map<String, List<Entry>> received = new ConcurrentHashMap<>();
@@ -68,7 +68,7 @@ final class ConfigRefresher implements SmartLifecycle {
         if (ready && subscription == null) {
             Scheduler thread = Schedulers.newSingle("corrosion-config", true);
             Disposable.Composite all = Disposables.composite();
-            applied.keySet().forEach(resource -> all.add(follow(resource, thread)));
+            applied.keySet().forEach(selection -> all.add(follow(selection, thread)));
             all.add(thread);
             subscription = all;
         }
@@ -87,35 +87,35 @@ final class ConfigRefresher implements SmartLifecycle {
         return subscription != null;
     }
 
-    private Disposable follow(CorrosionConfigDataResource resource, Scheduler thread) {
+    private Disposable follow(ConfigSelection selection, Scheduler thread) {
         AtomicBoolean interrupted = new AtomicBoolean();
         return corrosion
-                .live(ConfigTable.query(resource.namespace()))
+                .live(ConfigTable.query(selection.namespace()))
                 .onBackpressureLatest()
                 .publishOn(thread, 1)
                 .doOnNext(rows -> {
                     if (interrupted.getAndSet(false)) {
-                        log.info("Following changes of {} again", resource);
+                        log.info("Following changes of {} again", selection);
                     }
-                    apply(resource, rows);
+                    apply(selection, rows);
                 })
                 .retryWhen(Retry.backoff(Long.MAX_VALUE, FIRST_RETRY)
                         .maxBackoff(LAST_RETRY)
                         .transientErrors(true)
                         .doBeforeRetry(retry -> {
                             if (!interrupted.getAndSet(true)) {
-                                log.warn("Failed to follow changes of {}; retrying", resource, retry.failure());
+                                log.warn("Failed to follow changes of {}; retrying", selection, retry.failure());
                             }
                         }))
                 .onErrorResume(e -> Flux.empty()) // only if disposed of during a retry
                 .subscribe();
     }
 
-    private void apply(CorrosionConfigDataResource resource, List<Row> rows) {
+    private void apply(ConfigSelection selection, List<Row> rows) {
         List<Entry> all = rows.stream().map(Entry::of).toList();
-        received.put(resource.namespace(), all);
-        List<Entry> entries = all.stream().filter(resource::concerns).toList();
-        if (entries.equals(applied.put(resource, entries))) {
+        received.put(selection.namespace(), all);
+        List<Entry> entries = all.stream().filter(selection::concerns).toList();
+        if (entries.equals(applied.put(selection, entries))) {
             return;
         }
         try {

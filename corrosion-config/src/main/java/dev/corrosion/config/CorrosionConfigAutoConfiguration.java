@@ -14,7 +14,9 @@ import org.springframework.context.annotation.Bean;
 
 /** Auto-configuration that declares the table {@code config} and applies changes of imported rows. */
 @AutoConfiguration(after = {CorrosionAutoConfiguration.class, RefreshAutoConfiguration.class})
-@ConditionalOnBooleanProperty(name = "corrosion.config.enabled", matchIfMissing = true)
+@ConditionalOnBooleanProperty(
+        name = {"corrosion.enabled", "corrosion.config.enabled"},
+        matchIfMissing = true)
 @EnableConfigurationProperties(CorrosionConfigProperties.class)
 public final class CorrosionConfigAutoConfiguration {
 

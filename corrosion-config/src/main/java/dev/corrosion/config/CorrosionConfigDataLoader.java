@@ -2,8 +2,10 @@ package dev.corrosion.config;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.config.ConfigTable.Entry;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.commons.logging.Log;
 import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;
 import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
@@ -11,6 +13,7 @@ import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigData.Option;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.logging.DeferredLogFactory;
 import org.springframework.core.env.PropertySource;
 
@@ -18,32 +21,47 @@ import org.springframework.core.env.PropertySource;
  * Loads configuration from the local copy of the database. Needs a peer only if there is no local copy yet; see {@link
  * LocalCopy}.
  */
-final class CorrosionConfigDataLoader implements ConfigDataLoader<CorrosionConfigDataResource> {
+final class CorrosionConfigDataLoader implements ConfigDataLoader<ConfigImport> {
 
     private final Log log;
-    private final LocalCopy localCopy;
 
     CorrosionConfigDataLoader(DeferredLogFactory logs) {
         this.log = logs.getLog(CorrosionConfigDataLoader.class);
-        this.localCopy = new LocalCopy(log);
+    }
+
+    @Override
+    public ConfigData load(ConfigDataLoaderContext context, ConfigImport resource) {
+        ConfigurableBootstrapContext bootstrap = context.getBootstrapContext();
+        LoadedConfig loaded = loaded(bootstrap);
+        resource.source.fillLater(binder -> read(resource, binder, loaded));
+        // Without a SpringApplication, no post-processor runs.
+        bootstrap.addCloseListener(event ->
+                resource.source.fill(Binder.get(event.getApplicationContext().getEnvironment())));
+        // The active profiles are determined before the table is read.
+        return new ConfigData(
+                List.of(resource.source), Option.IGNORE_IMPORTS, Option.IGNORE_PROFILES, Option.PROFILE_SPECIFIC);
     }
 
     /** @throws CorrosionException if there is neither a local copy nor a peer, and the import is not optional */
-    @Override
-    public ConfigData load(ConfigDataLoaderContext context, CorrosionConfigDataResource resource) {
-        List<Entry> entries =
-                RowsOfRefresh.find(resource.namespace()).orElseGet(() -> localCopy.read(resource)).stream()
-                        .filter(resource::concerns)
-                        .toList();
-        loaded(context.getBootstrapContext()).put(resource, entries);
-        log.info("Loaded " + entries.size() + " configuration rows from " + resource);
-        return data(resource, entries);
-    }
-
-    private static ConfigData data(CorrosionConfigDataResource resource, List<Entry> entries) {
-        List<PropertySource<?>> sources = List.of(new ImportedSource(resource, PropertySources.of(resource, entries)));
-        // The active profiles are determined before the table is read.
-        return new ConfigData(sources, Option.IGNORE_IMPORTS, Option.IGNORE_PROFILES, Option.PROFILE_SPECIFIC);
+    private List<PropertySource<?>> read(ConfigImport resource, Binder binder, LoadedConfig loaded) {
+        CorrosionConfigProperties properties = binder.bindOrCreate("corrosion.config", CorrosionConfigProperties.class);
+        if (!properties.enabled()
+                || !binder.bind("corrosion.enabled", Boolean.class).orElseGet(() -> true)) {
+            return List.of();
+        }
+        String name = binder.bind("spring.application.name", String.class).orElseGet(() -> "");
+        Set<String> applications = new LinkedHashSet<>(List.of(CorrosionConfigDataLocationResolver.SHARED));
+        applications.addAll(!properties.name().isEmpty() || name.isBlank() ? properties.name() : List.of(name));
+        ConfigSelection selection =
+                new ConfigSelection(resource.namespace, List.copyOf(applications), resource.profiles);
+        LocalCopy copy =
+                new LocalCopy(resource, binder, name.isBlank() ? null : name, properties.firstSyncTimeout(), log);
+        List<Entry> entries = RowsOfRefresh.find(resource.namespace).orElseGet(copy::read).stream()
+                .filter(selection::concerns)
+                .toList();
+        loaded.put(selection, entries);
+        log.info("Loaded " + entries.size() + " configuration rows from " + selection);
+        return PropertySources.of(selection, entries);
     }
 
     private static LoadedConfig loaded(ConfigurableBootstrapContext context) {

@@ -1,16 +1,14 @@
 package dev.corrosion.config;
 
-import dev.corrosion.spring.autoconfigure.EarlyAgent;
-import dev.corrosion.spring.autoconfigure.EarlyOptions;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
+import java.util.regex.Pattern;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.Profiles;
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.io.ResourceLoader;
 
 /**
@@ -18,7 +16,8 @@ import org.springframework.core.io.ResourceLoader;
  * prefixed with {@code optional:}. They are resolved after the profiles have been activated, because the profiles
  * determine which rows are imported.
  */
-final class CorrosionConfigDataLocationResolver implements ConfigDataLocationResolver<CorrosionConfigDataResource> {
+@Order(Ordered.HIGHEST_PRECEDENCE) // sees all locations
+final class CorrosionConfigDataLocationResolver implements ConfigDataLocationResolver<ConfigImport> {
 
     static final String PREFIX = "corrosion:";
 
@@ -27,7 +26,10 @@ final class CorrosionConfigDataLocationResolver implements ConfigDataLocationRes
     /** Application name of rows that apply to all applications. */
     static final String SHARED = "application";
 
-    private static final String PROPERTIES = "corrosion.config";
+    private static final Pattern OF_OTHER_SERVER =
+            Pattern.compile("(?!corrosion:|file:|classpath\\*?:|configtree:|env:)[\\w-]{2,}:.*");
+
+    private final List<ConfigImport> imports = new ArrayList<>();
 
     private final ResourceLoader resources;
 
@@ -37,40 +39,28 @@ final class CorrosionConfigDataLocationResolver implements ConfigDataLocationRes
 
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+        if (OF_OTHER_SERVER.matcher(location.getValue()).matches()) {
+            // Its address may be in the table.
+            imports.forEach(earlier -> earlier.source.fill(context.getBinder()));
+        }
         return location.hasPrefix(PREFIX);
     }
 
     @Override
-    public List<CorrosionConfigDataResource> resolve(
-            ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+    public List<ConfigImport> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         return List.of();
     }
 
     @Override
-    public List<CorrosionConfigDataResource> resolveProfileSpecific(
+    public List<ConfigImport> resolveProfileSpecific(
             ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
-        Binder binder = context.getBinder();
-        CorrosionConfigProperties properties = binder.bindOrCreate(PROPERTIES, CorrosionConfigProperties.class);
-        if (!properties.enabled()) {
-            return List.of();
-        }
         String namespace = location.getNonPrefixedValue(PREFIX).strip();
-        String name = Objects.requireNonNullElse(
-                binder.bind("spring.application.name", String.class).orElse(""), "");
-        Set<String> applications = new LinkedHashSet<>(List.of(SHARED));
-        applications.addAll(!properties.name().isEmpty() || name.isBlank() ? properties.name() : List.of(name));
-        String chosen = namespace.isEmpty() ? DEFAULT_NAMESPACE : namespace;
-        return List.of(new CorrosionConfigDataResource(
-                chosen,
-                List.copyOf(applications),
+        ConfigImport resolved = new ConfigImport(
+                namespace.isEmpty() ? DEFAULT_NAMESPACE : namespace,
+                location.isOptional(),
                 profiles.getAccepted(),
-                EarlyOptions.database(binder),
-                new CorrosionConfigDataResource.FirstStart(
-                        EarlyAgent.isUsed(binder)
-                                ? () -> EarlyAgent.query(binder, resources, ConfigTable.query(chosen))
-                                : null,
-                        () -> EarlyOptions.of(binder, name.isBlank() ? null : name, resources, ConfigTable.SCHEMA),
-                        properties.firstSyncTimeout(),
-                        location.isOptional())));
+                resources);
+        imports.add(resolved);
+        return List.of(resolved);
     }
 }

@@ -1,7 +1,9 @@
 package dev.corrosion.config;
 
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.boot.origin.PropertySourceOrigin;
@@ -14,10 +16,24 @@ import org.springframework.core.env.PropertySource;
  */
 final class ImportedSource extends CompositePropertySource implements OriginLookup<String> {
 
-    /** @param sources property sources; each overrides those before it */
-    ImportedSource(CorrosionConfigDataResource resource, List<PropertySource<?>> sources) {
-        super("corrosion:" + resource.namespace());
-        sources.forEach(this::addFirstPropertySource);
+    private @Nullable Function<Binder, List<PropertySource<?>>> pending;
+
+    ImportedSource(String name) {
+        super(name);
+    }
+
+    /** @param reader returns property sources; each overrides those before it */
+    void fillLater(Function<Binder, List<PropertySource<?>>> reader) {
+        pending = reader;
+    }
+
+    /** Reads the rows from where these properties say, unless that has been done. */
+    void fill(Binder binder) {
+        Function<Binder, List<PropertySource<?>>> reader = pending;
+        pending = null;
+        if (reader != null) {
+            reader.apply(binder).forEach(this::addFirstPropertySource);
+        }
     }
 
     @Override

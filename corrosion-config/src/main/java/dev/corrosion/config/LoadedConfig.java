@@ -8,13 +8,13 @@ import java.util.Map;
 /** Imported rows of the current environment, used to detect changes. Not thread-safe. */
 final class LoadedConfig {
 
-    private final Map<CorrosionConfigDataResource, List<Entry>> imports = new LinkedHashMap<>();
+    private final Map<ConfigSelection, List<Entry>> imports = new LinkedHashMap<>();
 
-    void put(CorrosionConfigDataResource resource, List<Entry> entries) {
-        imports.put(resource, entries);
+    void put(ConfigSelection selection, List<Entry> entries) {
+        imports.put(selection, entries);
     }
 
-    Map<CorrosionConfigDataResource, List<Entry>> imports() {
+    Map<ConfigSelection, List<Entry>> imports() {
         return Map.copyOf(imports);
     }
 }

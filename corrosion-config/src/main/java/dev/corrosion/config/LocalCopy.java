@@ -2,17 +2,20 @@ package dev.corrosion.config;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
-import dev.corrosion.Row;
 import dev.corrosion.config.ConfigTable.Entry;
+import dev.corrosion.spring.autoconfigure.EarlyAgent;
 import dev.corrosion.spring.autoconfigure.EarlyDatabase;
+import dev.corrosion.spring.autoconfigure.EarlyOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.apache.commons.logging.Log;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
 
 /**
  * Reads the table {@code config} from the agent, if the application has one, otherwise from the local database file. If there is none, the node is opened to receive the data
@@ -23,9 +26,18 @@ final class LocalCopy {
 
     private static final String TABLE = "config";
 
+    private final ConfigImport resource;
+    private final Binder binder;
+    private final @Nullable String application;
+    private final Duration timeout;
     private final Log log;
 
-    LocalCopy(Log log) {
+    /** @param timeout maximum time to wait for a peer */
+    LocalCopy(ConfigImport resource, Binder binder, @Nullable String application, Duration timeout, Log log) {
+        this.resource = resource;
+        this.binder = binder;
+        this.application = application;
+        this.timeout = timeout;
         this.log = log;
     }
 
@@ -35,31 +47,41 @@ final class LocalCopy {
      * @throws NoFirstCopyException if there is no local copy, no peer answered in time, and the import is not optional
      * @throws CorrosionException if the file cannot be read or the node cannot be opened
      */
-    List<Entry> read(CorrosionConfigDataResource resource) {
-        Supplier<List<Row>> agent = resource.firstStart().agent();
-        if (agent != null) {
-            return readAgent(agent, resource.firstStart().optional());
+    List<Entry> read() {
+        List<Path> local = EarlyOptions.localDatabases(binder);
+        if (!local.isEmpty()) {
+            return local.stream()
+                    .flatMap(file -> readFile(file).stream())
+                    .filter(rows -> !rows.isEmpty())
+                    .findFirst()
+                    .orElse(List.of());
         }
-        Path incomplete = incomplete(resource.database());
-        Optional<List<Entry>> here = Files.exists(incomplete) ? Optional.empty() : readFile(resource);
+        if (EarlyAgent.isUsed(binder)) {
+            return readAgent();
+        }
+        Path database = EarlyOptions.database(binder);
+        Path incomplete = incomplete(database);
+        Optional<List<Entry>> here = Files.exists(incomplete) ? Optional.empty() : readFile(database);
         if (here.isEmpty()) {
             if (!EarlyDatabase.isBuildTime()) {
                 create(incomplete);
             }
-            fetch(resource);
+            fetch();
             delete(incomplete);
-            here = readFile(resource);
+            here = readFile(database);
         }
         return here.orElse(List.of());
     }
 
-    private List<Entry> readAgent(Supplier<List<Row>> agent, boolean optional) {
+    private List<Entry> readAgent() {
         try {
             return EarlyDatabase.isBuildTime()
                     ? List.of()
-                    : agent.get().stream().map(Entry::of).toList();
+                    : EarlyAgent.query(binder, resource.resources, ConfigTable.query(resource.namespace)).stream()
+                            .map(Entry::of)
+                            .toList();
         } catch (CorrosionException e) {
-            if (!optional) {
+            if (!resource.optional) {
                 throw e;
             }
             log.warn("Starting without the configuration of the agent and applying it later: " + e.getMessage());
@@ -92,12 +114,12 @@ final class LocalCopy {
         }
     }
 
-    private static Optional<List<Entry>> readFile(CorrosionConfigDataResource resource) {
+    private Optional<List<Entry>> readFile(Path database) {
         return EarlyDatabase.read(
-                resource.database(),
+                database,
                 TABLE,
                 ConfigTable.QUERY,
-                List.of(resource.namespace()),
+                List.of(resource.namespace),
                 row -> new Entry(
                         ConfigTable.text(row.getString(1)),
                         ConfigTable.text(row.getString(2)),
@@ -106,14 +128,13 @@ final class LocalCopy {
                         ConfigTable.text(row.getString(5))));
     }
 
-    private void fetch(CorrosionConfigDataResource resource) {
-        CorrosionConfigDataResource.FirstStart firstStart = resource.firstStart();
-        CorrosionOptions options = firstStart.options().get();
-        if (!EarlyDatabase.fetch(options, firstStart.timeout())) {
+    private void fetch() {
+        CorrosionOptions options = EarlyOptions.of(binder, application, resource.resources, ConfigTable.SCHEMA);
+        if (!EarlyDatabase.fetch(options, timeout)) {
             String what = "No configuration received from a peer within "
-                    + firstStart.timeout().toMillis() + " ms (seed nodes "
+                    + timeout.toMillis() + " ms (seed nodes "
                     + options.cluster().bootstrap() + "), and there is no local copy";
-            if (!firstStart.optional()) {
+            if (!resource.optional) {
                 throw new NoFirstCopyException(what);
             }
             log.warn(what + "; starting without it and applying changes later");

@@ -36,23 +36,23 @@ final class PropertySources {
      *
      * @throws CorrosionException if a document cannot be parsed
      */
-    static List<PropertySource<?>> of(CorrosionConfigDataResource resource, List<Entry> entries) {
+    static List<PropertySource<?>> of(ConfigSelection selection, List<Entry> entries) {
         Map<Integer, List<Entry>> places = new TreeMap<>();
         for (Entry entry : entries) {
             if (entry.value() != null) {
-                places.computeIfAbsent(place(resource, entry), place -> new ArrayList<>())
+                places.computeIfAbsent(place(selection, entry), place -> new ArrayList<>())
                         .add(entry);
             }
         }
         List<PropertySource<?>> sources = new ArrayList<>();
-        places.values().forEach(group -> add(resource.namespace(), group, sources));
+        places.values().forEach(group -> add(selection.namespace(), group, sources));
         return sources;
     }
 
-    private static int place(CorrosionConfigDataResource resource, Entry entry) {
-        int application = resource.applications().indexOf(entry.application());
-        int profile = entry.profile().isEmpty() ? 0 : 1 + resource.profiles().indexOf(entry.profile());
-        return application * (resource.profiles().size() + 1) + profile;
+    private static int place(ConfigSelection selection, Entry entry) {
+        int application = selection.applications().indexOf(entry.application());
+        int profile = entry.profile().isEmpty() ? 0 : 1 + selection.profiles().indexOf(entry.profile());
+        return application * (selection.profiles().size() + 1) + profile;
     }
 
     /** Adds the documents in the order of their names, then the single values. */

@@ -13,6 +13,8 @@ import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -244,6 +246,25 @@ class ConfigTests {
         assertThatThrownBy(() -> run("a", soon)).isInstanceOf(NoFirstCopyException.class);
         ConfigurableApplicationContext app = run("b", soon, "--spring.config.import=optional:corrosion:");
         assertThat(app.getEnvironment().getProperty("greeting")).isNull();
+    }
+
+    @Test
+    void importUsesSeedNodesAndNameFromTheFileOfAProfile() throws IOException {
+        put(peer(), "orders", "", "greeting", "hello");
+        Files.writeString(directory.resolve("application.properties"), "spring.config.import=corrosion:");
+        Files.write(
+                directory.resolve("application-prod.properties"),
+                List.of("spring.application.name=orders", "corrosion.cluster.bootstrap=127.0.0.1:" + port));
+        ConfigurableApplicationContext app = new SpringApplicationBuilder(App.class)
+                .web(WebApplicationType.NONE)
+                .profiles("prod")
+                .run(
+                        "--spring.config.location=" + directory.toUri(),
+                        "--corrosion.config.refresh=false",
+                        "--corrosion.cluster.port=0",
+                        "--corrosion.node.data-directory=" + directory.resolve("a"));
+        open.add(app);
+        assertThat(app.getEnvironment().getProperty("greeting")).isEqualTo("hello");
     }
 
     @Test

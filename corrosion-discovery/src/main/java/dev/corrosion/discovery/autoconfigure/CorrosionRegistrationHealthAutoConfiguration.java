@@ -1,6 +1,8 @@
 package dev.corrosion.discovery.autoconfigure;
 
+import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.registration.ApplicationHealth;
+import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -20,10 +22,11 @@ import org.springframework.context.annotation.Bean;
 
 /** Auto-configuration of the registered status from Spring Boot's health endpoint. */
 @AutoConfiguration(
+        after = CorrosionAutoConfiguration.class,
         afterName = "org.springframework.boot.health.autoconfigure.actuate.endpoint.HealthEndpointAutoConfiguration",
         before = CorrosionRegistrationAutoConfiguration.class)
 @ConditionalOnClass(HealthEndpoint.class)
-@ConditionalOnBean(HealthEndpoint.class)
+@ConditionalOnBean({Corrosion.class, HealthEndpoint.class})
 @ConditionalOnBooleanProperty(name = "corrosion.discovery.health.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(CorrosionRegistrationProperties.class)
 final class CorrosionRegistrationHealthAutoConfiguration {

@@ -1,11 +1,14 @@
 package dev.corrosion.discovery.autoconfigure;
 
+import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.autoconfigure.WebServerDetails.Server;
 import dev.corrosion.discovery.registration.WebServerPort;
+import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -18,7 +21,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /** Auto-configuration of {@link WebServerDetails} for web applications. */
-@AutoConfiguration
+@AutoConfiguration(after = CorrosionAutoConfiguration.class)
+@ConditionalOnBean(Corrosion.class)
 @ConditionalOnWebApplication
 @ConditionalOnClass({WebServerInitializedEvent.class, ServerProperties.class})
 final class WebServerDetailsAutoConfiguration {

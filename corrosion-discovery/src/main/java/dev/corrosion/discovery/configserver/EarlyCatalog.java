@@ -10,11 +10,13 @@ import dev.corrosion.spring.StandardJsonParser;
 import dev.corrosion.spring.autoconfigure.EarlyAgent;
 import dev.corrosion.spring.autoconfigure.EarlyDatabase;
 import dev.corrosion.spring.autoconfigure.EarlyOptions;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.apache.commons.logging.Log;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.json.JsonParseException;
@@ -54,12 +56,26 @@ final class EarlyCatalog {
         if (!isEnabled()) {
             return List.of();
         }
+        List<Path> local = EarlyOptions.localDatabases(binder);
+        if (local.isEmpty()) {
+            return find(serviceId, this::rows);
+        }
+        List<ServiceInstance> found = List.of();
+        for (int i = local.size() - 1; i >= 0 && found.isEmpty(); i--) { // the own copy may be outdated
+            Path database = local.get(i);
+            found = find(serviceId, query -> EarlyDatabase.read(database, VIEW, query)
+                    .orElse(List.of()));
+        }
+        return found;
+    }
+
+    private List<ServiceInstance> find(String serviceId, Function<Statement, List<Row>> rows) {
         String namespace = text("corrosion.discovery.namespace", "default");
         Map<String, ServiceInstance> found = new TreeMap<>();
-        rows(Statement.of(SELECT_NAMES, namespace)).stream()
+        rows.apply(Statement.of(SELECT_NAMES, namespace)).stream()
                 .map(row -> String.valueOf(row.getString("service")))
                 .filter(name -> ServiceName.same(name, serviceId))
-                .flatMap(name -> rows(Statement.of(SELECT_INSTANCES, namespace, name)).stream())
+                .flatMap(name -> rows.apply(Statement.of(SELECT_INSTANCES, namespace, name)).stream())
                 .map(this::instance)
                 .forEach(instance ->
                         found.put(String.valueOf(instance.getInstanceId()), ConfigServerInstance.of(instance)));
@@ -104,7 +120,9 @@ final class EarlyCatalog {
      * answered already.
      */
     List<ServiceInstance> fetch(String serviceId) {
-        if (!isEnabled() || EarlyAgent.isUsed(binder)) {
+        if (!isEnabled()
+                || EarlyAgent.isUsed(binder)
+                || !EarlyOptions.localDatabases(binder).isEmpty()) {
             return List.of();
         }
         String name = text("spring.application.name", "");

@@ -88,10 +88,10 @@ public final class ConsulPropertiesReader implements EnvironmentPostProcessor, O
         this.log = logs.getLog(ConsulPropertiesReader.class);
     }
 
-    /** Runs after the application's configuration files have been loaded. */
+    /** Runs after the application's configuration files and imports have been loaded. */
     @Override
     public int getOrder() {
-        return ConfigDataEnvironmentPostProcessor.ORDER + 1;
+        return ConfigDataEnvironmentPostProcessor.ORDER + 2;
     }
 
     @Override

@@ -1,7 +1,9 @@
 package dev.corrosion.discovery.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
+import dev.corrosion.Corrosion;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -13,6 +15,7 @@ import org.springframework.context.annotation.Configuration;
 class WebServerDetailsAutoConfigurationTests {
 
     private final WebApplicationContextRunner runner = new WebApplicationContextRunner()
+            .withBean(Corrosion.class, () -> mock(Corrosion.class))
             .withUserConfiguration(Server.class)
             .withConfiguration(AutoConfigurations.of(WebServerDetailsAutoConfiguration.class));
 

@@ -27,6 +27,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @Conditional(CorrosionDnsAutoConfiguration.HasPort.class)
 @EnableConfigurationProperties(CorrosionDnsProperties.class)
 @Import(CorrosionDiscoveryAutoConfiguration.class) // for applications that name their auto-configurations
+@ConditionalOnBean(Corrosion.class)
 public final class CorrosionDnsAutoConfiguration {
 
     /** Matches if {@code corrosion.dns.port} is set. As with the ports of Spring Boot, -1 disables the server. */

@@ -3,6 +3,7 @@ package dev.corrosion.dns.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.Corrosion;
 import dev.corrosion.dns.DnsClient;
 import dev.corrosion.test.autoconfigure.AutoConfigureCorrosion;
 import org.jspecify.annotations.NullUnmarked;
@@ -43,8 +44,9 @@ class DnsAutoConfigurationTests {
     }
 
     @Test
-    void isOffUnlessPortIsSet() {
+    void isOffUnlessPortIsSet(@Autowired Corrosion node) {
         ApplicationContextRunner application = new ApplicationContextRunner()
+                .withBean(Corrosion.class, () -> node, bean -> bean.setDestroyMethodName(""))
                 .withConfiguration(AutoConfigurations.of(CorrosionDnsAutoConfiguration.class));
         application.run(context -> assertThat(context).doesNotHaveBean(CorrosionDnsProperties.class));
         application.withPropertyValues("corrosion.dns.port=-1").run(context -> assertThat(context)

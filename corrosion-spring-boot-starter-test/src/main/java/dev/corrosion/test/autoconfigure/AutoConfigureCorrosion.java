@@ -12,8 +12,8 @@ import org.springframework.boot.test.context.PropertyMapping;
 
 /**
  * Isolates the application's node for a test: its database is in a temporary directory, which is deleted with the
- * application context, and it connects to other nodes in memory only. Seed nodes from the configuration are ignored,
- * and no port is opened. With more than one {@link #nodes}, it has peers in the same process.
+ * application context, and it connects to other nodes in memory only. Configured agents and seed nodes are ignored,
+ * and the node opens no port. With more than one {@link #nodes}, it has peers in the same process.
  *
  * <p>Use it with {@code @SpringBootTest} or with a test slice, to which it adds a node and a {@code CorrosionTemplate}.
  * The {@link TestCluster} is available as a bean; its first node is the one of the application. Since tests share their

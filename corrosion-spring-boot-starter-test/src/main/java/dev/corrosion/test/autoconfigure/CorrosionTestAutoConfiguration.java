@@ -1,6 +1,7 @@
 package dev.corrosion.test.autoconfigure;
 
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.spring.autoconfigure.CorrosionAgentClientAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionConnectionDetails;
 import dev.corrosion.spring.autoconfigure.CorrosionOpener;
@@ -19,7 +20,7 @@ import org.springframework.core.env.Environment;
  * Auto-configuration that adds the application's node to a test cluster. Imported by {@link AutoConfigureCorrosion}
  * only.
  */
-@AutoConfiguration(before = CorrosionAutoConfiguration.class)
+@AutoConfiguration(before = {CorrosionAgentClientAutoConfiguration.class, CorrosionAutoConfiguration.class})
 @ConditionalOnBooleanProperty(name = "corrosion.enabled", matchIfMissing = true)
 public final class CorrosionTestAutoConfiguration {
 

@@ -28,6 +28,7 @@ import org.springframework.core.io.support.ResourcePatternResolver;
  */
 @AutoConfiguration(after = SslAutoConfiguration.class, before = CorrosionAutoConfiguration.class)
 @ConditionalOnBooleanProperty(name = "corrosion.enabled", matchIfMissing = true)
+@ConditionalOnMissingBean(name = "corrosionTestOpener") // a cluster in memory takes the place of the agent
 @Conditional(CorrosionAgentClientAutoConfiguration.UsesAgent.class)
 @EnableConfigurationProperties({CorrosionProperties.class, AgentProperties.class})
 public final class CorrosionAgentClientAutoConfiguration {

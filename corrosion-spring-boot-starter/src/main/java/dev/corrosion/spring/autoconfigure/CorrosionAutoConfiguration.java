@@ -14,6 +14,7 @@ import dev.corrosion.spring.observation.StatementObservations;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Clock;
 import java.util.List;
+import java.util.function.Function;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -64,8 +65,10 @@ public final class CorrosionAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     CorrosionConnectionDetails corrosionConnectionDetails(CorrosionProperties properties) {
-        return () -> properties.cluster().bootstrap();
+        return new SeedProperties(properties.cluster().bootstrap());
     }
+
+    record SeedProperties(List<String> bootstrap) implements CorrosionConnectionDetails {}
 
     @Bean
     @ConditionalOnMissingBean({Corrosion.class, CorrosionOptions.class})
@@ -76,9 +79,20 @@ public final class CorrosionAutoConfiguration {
             ResourcePatternResolver resources,
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<CorrosionSchema> contributedSchema,
-            ObjectProvider<CorrosionOptionsCustomizer> customizers) {
+            ObjectProvider<CorrosionOptionsCustomizer> customizers,
+            ObjectProvider<DevelopmentMode> modes) {
         PropertyNames.warnOfUnknown(environment);
-        return options(properties, connection, environment, resources, bundles, contributedSchema, customizers);
+        // An application that opens the node or finds its seed nodes itself has a cluster of its own.
+        DevelopmentMode development = connection instanceof SeedProperties ? modes.getIfAvailable() : null;
+        return options(
+                properties,
+                connection,
+                environment,
+                resources,
+                bundles,
+                contributedSchema,
+                customizers,
+                development != null ? development::complete : CorrosionOptions.Builder::build);
     }
 
     private static CorrosionOptions options(
@@ -88,17 +102,26 @@ public final class CorrosionAutoConfiguration {
             ResourcePatternResolver resources,
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<CorrosionSchema> contributedSchema,
-            ObjectProvider<CorrosionOptionsCustomizer> customizers) {
+            ObjectProvider<CorrosionOptionsCustomizer> customizers,
+            Function<CorrosionOptions.Builder, CorrosionOptions> build) {
         String bundle = properties.security().bundle();
         if (bundle != null) {
             BundlePasswords.requireResolved(Binder.get(environment), bundle);
         }
+        boolean isolated = TestIsolation.of(environment).isPresent();
+        CorrosionConnectionDetails seeds = isolated && !TestCode.declares(connection)
+                ? new SeedProperties(properties.cluster().bootstrap())
+                : connection;
         return new OptionsFactory(
-                        properties,
-                        environment.getProperty("spring.application.name"),
-                        connection,
-                        bundles::getIfAvailable)
-                .options(new SchemaFiles(resources), contributedSchema.orderedStream(), customizers.orderedStream());
+                        properties, environment.getProperty("spring.application.name"), seeds, bundles::getIfAvailable)
+                .options(
+                        new SchemaFiles(resources),
+                        contributedSchema.orderedStream(),
+                        isolated
+                                ? TestIsolation.confine(
+                                        customizers.orderedStream().toList(), properties, seeds)
+                                : customizers.orderedStream(),
+                        build);
     }
 
     @Bean
@@ -115,13 +138,21 @@ public final class CorrosionAutoConfiguration {
             ObjectProvider<CorrosionOptionsCustomizer> customizers) {
         return new SchemaReloader(
                 corrosion,
-                () -> options(properties, connection, environment, resources, bundles, contributedSchema, customizers));
+                () -> options(
+                        properties,
+                        connection,
+                        environment,
+                        resources,
+                        bundles,
+                        contributedSchema,
+                        customizers,
+                        CorrosionOptions.Builder::build));
     }
 
     @Bean
     @ConditionalOnMissingBean({Corrosion.class, CorrosionOpener.class})
-    CorrosionOpener corrosionOpener() {
-        return Corrosion::open;
+    DevelopmentMode corrosionOpener(Environment environment) {
+        return new DevelopmentMode(Binder.get(environment));
     }
 
     @Bean(destroyMethod = "close")
@@ -131,6 +162,7 @@ public final class CorrosionAutoConfiguration {
             CorrosionProperties properties,
             CorrosionOpener opener,
             ConfigurableApplicationContext context) {
+        TestIsolation.of(context.getEnvironment()).ifPresent(test -> test.opens(options.database()));
         NodeOpener node = new NodeOpener(options, properties.schema().dryRun(), opener);
         return new RestartableCorrosion(node::open, context::isClosed);
     }
@@ -169,8 +201,7 @@ public final class CorrosionAutoConfiguration {
         return new ReadinessGate(corrosion, bootstrap(options, connection), properties.readiness());
     }
 
-    private static List<String> bootstrap(
-            ObjectProvider<CorrosionOptions> options, CorrosionConnectionDetails connection) {
+    static List<String> bootstrap(ObjectProvider<CorrosionOptions> options, CorrosionConnectionDetails connection) {
         CorrosionOptions opened = options.getIfAvailable();
         return opened == null ? connection.bootstrap() : opened.cluster().bootstrap();
     }

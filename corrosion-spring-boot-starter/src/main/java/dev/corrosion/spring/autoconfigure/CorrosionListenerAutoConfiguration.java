@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.CorrosionOptions;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
@@ -31,10 +32,11 @@ public final class CorrosionListenerAutoConfiguration {
     CorrosionListeners corrosionListeners(
             CorrosionTemplate template,
             CorrosionProperties properties,
+            ObjectProvider<CorrosionOptions> options,
             ObjectProvider<CorrosionConnectionDetails> connection) {
         CorrosionProperties.Listener listener = properties.listener();
-        boolean hasSeeds =
-                connection.stream().anyMatch(seeds -> !seeds.bootstrap().isEmpty());
+        boolean hasSeeds = connection.stream().anyMatch(seeds -> !CorrosionAutoConfiguration.bootstrap(options, seeds)
+                .isEmpty());
         return new CorrosionListeners(
                 template,
                 listener.firstRetry(),

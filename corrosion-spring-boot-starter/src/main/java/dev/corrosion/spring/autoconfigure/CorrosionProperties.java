@@ -19,10 +19,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Configuration properties of the Corrosion node. Without any of them, the node runs alone and listens on loopback
+ * Configuration properties of the Corrosion node. Without any of them, the node runs in development mode, on loopback
  * only.
  *
- * @param enabled Whether to start a Corrosion node.
+ * @param enabled Whether to use Corrosion. If false, all of its modules are off and imports of configuration are empty.
  * @param node Name, region and data directory of this node.
  * @param store Durability, timeouts and identity of the database.
  * @param schema Schema of the replicated tables.
@@ -49,6 +49,8 @@ public record CorrosionProperties(
     /** Name of the database file in the data directory. */
     public static final String DATABASE_FILE = "corrosion.db";
 
+    static final String DEFAULT_DIRECTORY = "./data/corrosion";
+
     /**
      * Name, region and data directory of this node.
      *
@@ -62,7 +64,7 @@ public record CorrosionProperties(
     public record Node(
             @Nullable String name,
             @DefaultValue("") String region,
-            @DefaultValue("./data/corrosion") Path dataDirectory) {
+            @DefaultValue(DEFAULT_DIRECTORY) Path dataDirectory) {
 
         /** Returns the path of the database file. */
         public Path database() {

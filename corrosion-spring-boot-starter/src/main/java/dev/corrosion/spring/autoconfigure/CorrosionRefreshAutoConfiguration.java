@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Corrosion;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -7,6 +8,7 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.context.annotation.Bean;
@@ -18,8 +20,9 @@ import org.springframework.core.env.MapPropertySource;
  * Excludes the configuration properties of Corrosion from refreshes by Spring Cloud. They are records, which cannot be
  * rebound, and Spring Cloud would log a warning with a stack trace for each of them on each refresh.
  */
-@AutoConfiguration
+@AutoConfiguration(after = CorrosionAutoConfiguration.class)
 @ConditionalOnClass(name = "org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder")
+@ConditionalOnBean(Corrosion.class)
 public final class CorrosionRefreshAutoConfiguration {
 
     private static final String PROPERTY = "spring.cloud.refresh.never-refreshable";

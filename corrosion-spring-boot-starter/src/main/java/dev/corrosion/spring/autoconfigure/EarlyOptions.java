@@ -3,6 +3,8 @@ package dev.corrosion.spring.autoconfigure;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.spring.CorrosionSchema;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
@@ -49,7 +51,27 @@ public final class EarlyOptions {
                 .options(
                         new SchemaFiles(new PathMatchingResourcePatternResolver(resources)),
                         Stream.of(schema),
-                        Stream.of(options -> options.allowDestructiveSchema(false)));
+                        Stream.of(options -> options.allowDestructiveSchema(false)),
+                        CorrosionOptions.Builder::build);
+    }
+
+    /**
+     * Returns the database files to read where neither an agent nor a peer may be contacted: in a test its own, in development mode
+     * its own and then those of the running applications. They need not exist. Otherwise the list is empty.
+     */
+    public static List<Path> localDatabases(Binder binder) {
+        Optional<Path> ofTest = TestIsolation.privateDatabase(binder);
+        if (ofTest.isPresent()) {
+            return List.of(ofTest.get());
+        }
+        CorrosionProperties properties = properties(binder);
+        if (EarlyAgent.isUsed(binder)
+                || properties.security().secret() != null
+                || properties.security().bundle() != null) {
+            return List.of();
+        }
+        return new DevelopmentMode(binder)
+                .databases(OptionsFactory.location(properties).build());
     }
 
     /** Returns only what {@link dev.corrosion.Corrosion#preload(CorrosionOptions)} uses. */

@@ -15,7 +15,8 @@ final class OnLocalNodeCondition extends SpringBootCondition {
 
     /** Returns whether the application is configured to use an agent. */
     static boolean usesAgent(Environment environment) {
-        return EarlyAgent.isUsed(Binder.get(environment));
+        return TestIsolation.of(environment).filter(TestIsolation::isInMemory).isEmpty()
+                && EarlyAgent.isUsed(Binder.get(environment));
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.IpNetwork;
 import dev.corrosion.spring.CorrosionSchema;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,22 +30,33 @@ final class OptionsFactory {
         this.bundles = bundles;
     }
 
-    CorrosionOptions options(
-            SchemaFiles files, Stream<CorrosionSchema> contributed, Stream<CorrosionOptionsCustomizer> customizers) {
+    /** Checks the properties, and returns the options that say where the node and its cluster are. */
+    static CorrosionOptions.Builder location(CorrosionProperties properties) {
         PropertyRules.check(properties);
         CorrosionProperties.Cluster cluster = properties.cluster();
-        String name = properties.node().name();
-        CorrosionOptions.Builder options = CorrosionOptions.builder()
+        return CorrosionOptions.builder()
                 .database(properties.node().database())
-                .name(name != null ? name : applicationName)
-                .application(applicationName)
-                .region(properties.node().region())
                 .clusterId(cluster.id())
                 .host(cluster.host())
                 .port(cluster.port())
                 .advertisedHost(cluster.advertisedHost())
+                .bootstrap(cluster.bootstrap())
+                .networks(cluster.network().stream().map(IpNetwork::parse).toList());
+    }
+
+    CorrosionOptions options(
+            SchemaFiles files,
+            Stream<CorrosionSchema> contributed,
+            Stream<CorrosionOptionsCustomizer> customizers,
+            Function<CorrosionOptions.Builder, CorrosionOptions> build) {
+
+        CorrosionProperties.Cluster cluster = properties.cluster();
+        String name = properties.node().name();
+        CorrosionOptions.Builder options = location(properties)
+                .name(name != null ? name : applicationName)
+                .application(applicationName)
+                .region(properties.node().region())
                 .bootstrap(List.copyOf(connection.bootstrap()))
-                .networks(cluster.network().stream().map(IpNetwork::parse).toList())
                 .secret(properties.security().secret())
                 .acceptedSecrets(properties.security().acceptedSecrets())
                 .revoked(properties.security().revoked())
@@ -74,7 +86,7 @@ final class OptionsFactory {
                             .map(CorrosionProperties.WriteRule::rule)
                             .toList());
             customizers.forEach(customizer -> customizer.customize(options));
-            return options.build();
+            return build.apply(options);
         } catch (IllegalArgumentException e) {
             throw new CorrosionException("Invalid configuration properties: " + e.getMessage(), e);
         }

@@ -19,6 +19,7 @@ final class PreinitializerSwitch implements EnvironmentPostProcessor, Ordered {
     @Override
     public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
         boolean hasNode = environment.getProperty("corrosion.enabled", Boolean.class, true)
+                && TestIsolation.of(environment).isEmpty()
                 && !OnLocalNodeCondition.usesAgent(environment);
         NodePreinitializer.prepareFor(hasNode ? environment : null);
     }

@@ -27,7 +27,7 @@ final class PropertyNames {
             "corrosion.discovery", "corrosion-discovery",
             "corrosion.config", "corrosion-config");
 
-    /** Prefix of the test module, whose properties have no metadata. */
+    /** Prefix of the properties of tests, not all of which have metadata. */
     private static final ConfigurationPropertyName OF_TESTS = ConfigurationPropertyName.of("corrosion.test");
 
     /** Environment variables that Kubernetes defines for a service whose name begins with "corrosion". */

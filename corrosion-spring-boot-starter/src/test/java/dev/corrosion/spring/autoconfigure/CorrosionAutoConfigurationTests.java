@@ -204,7 +204,11 @@ class CorrosionAutoConfigurationTests {
         CorrosionProperties properties = new Binder(new MapConfigurationPropertySource(set))
                 .bindOrCreate("corrosion", CorrosionProperties.class);
         return new OptionsFactory(properties, "app", () -> properties.cluster().bootstrap(), () -> null)
-                .options(new SchemaFiles(new PathMatchingResourcePatternResolver()), contributed, Stream.empty());
+                .options(
+                        new SchemaFiles(new PathMatchingResourcePatternResolver()),
+                        contributed,
+                        Stream.empty(),
+                        CorrosionOptions.Builder::build);
     }
 
     @EnableConfigurationProperties(CorrosionProperties.class)

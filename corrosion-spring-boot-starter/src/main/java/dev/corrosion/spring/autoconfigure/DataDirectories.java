@@ -1,0 +1,132 @@
+package dev.corrosion.spring.autoconfigure;
+
+import dev.corrosion.CorrosionException;
+import dev.corrosion.node.NodeProvider;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Chooses the data directories of applications that share a working directory. The first application gets the default one and
+ * records its name there; the others get one beside it that is named after them. Thread-safe.
+ */
+final class DataDirectories {
+
+    /** Has the name and the main class of the application that created the default directory, one on each line. */
+    private static final String OWNER = "application";
+
+    private static final int MAX_INSTANCES = 64;
+    private static final int MAX_NAME_LENGTH = 60;
+
+    private final Path first;
+    private final Map<String, Path> chosen = new HashMap<>();
+
+    /** Locks that keep other processes from choosing a directory until its node is open. */
+    private final Map<Path, FileChannel> reservations = new HashMap<>();
+
+    /** @param first the default directory */
+    DataDirectories(Path first) {
+        this.first = first;
+    }
+
+    /** Returns whether the default directory has a database that was not created in development mode. */
+    boolean hasOtherDatabase() {
+        return Files.exists(first.resolve(CorrosionProperties.DATABASE_FILE)) && !Files.exists(first.resolve(OWNER));
+    }
+
+    /** Returns the directory of an application, the same at each call. The first call reserves it. */
+    synchronized Path choose(String application, String mainClass) {
+        return chosen.computeIfAbsent(fileName(application), name -> {
+            try {
+                return find(name, mainClass);
+            } catch (IOException e) {
+                throw new CorrosionException(
+                        "Failed to create a data directory at "
+                                + first.toAbsolutePath().normalize() + ": " + e
+                                + ". Set corrosion.node.data-directory to a writable directory",
+                        e);
+            }
+        });
+    }
+
+    private Path find(String name, String mainClass) throws IOException {
+        Path named = first.resolveSibling(first.getFileName() + "-" + name);
+        // Asked before the reservation, which would keep the owner out, and after it, when no other process can become
+        // the owner.
+        if (mayUseFirst(name, mainClass, named) && reserve(first)) {
+            if (mayUseFirst(name, mainClass, named)) {
+                if (!hasOtherDatabase() && !Files.exists(first.resolve(OWNER))) {
+                    Files.write(first.resolve(OWNER), List.of(name, mainClass));
+                }
+                return first;
+            }
+            release(first);
+        }
+        for (int instance = 1; instance <= MAX_INSTANCES; instance++) {
+            Path directory = instance == 1 ? named : named.resolveSibling(named.getFileName() + "." + instance);
+            if (reserve(directory)) {
+                return directory;
+            }
+        }
+        throw new CorrosionException(MAX_INSTANCES + " instances of " + name
+                + " are running in this working directory. Stop one, or set corrosion.node.data-directory");
+    }
+
+    private boolean mayUseFirst(String name, String mainClass, Path named) throws IOException {
+        if (!Files.exists(first.resolve(OWNER))) {
+            return hasOtherDatabase() || !Files.exists(named);
+        }
+        List<String> owner = Files.readAllLines(first.resolve(OWNER));
+        boolean renamed = !mainClass.isEmpty() && owner.lastIndexOf(mainClass) == 1 && !Files.exists(named);
+        return owner.indexOf(name) == 0 || renamed;
+    }
+
+    private boolean reserve(Path directory) throws IOException {
+        if (reservations.containsKey(directory)) {
+            return false;
+        }
+        FileChannel channel = FileChannel.open(
+                Files.createDirectories(directory).resolve("start.lock"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE);
+        reservations.put(directory, channel);
+        boolean free = false;
+        try {
+            free = channel.tryLock() != null
+                    && !NodeProvider.isOpen(directory.resolve(CorrosionProperties.DATABASE_FILE));
+            return free;
+        } catch (OverlappingFileLockException ofAnotherClassLoader) {
+            return false;
+        } finally {
+            if (!free) {
+                release(directory);
+            }
+        }
+    }
+
+    /** Ends a reservation, once the lock of the database has taken its place. */
+    synchronized void release(Path directory) {
+        FileChannel channel = reservations.remove(directory);
+        try {
+            if (channel != null) {
+                channel.close();
+            }
+        } catch (IOException e) {
+            throw new CorrosionException("Failed to unlock " + directory + ": " + e, e);
+        }
+    }
+
+    /** Returns a name that all file systems accept, and keep apart from those for other texts. */
+    static String fileName(String text) {
+        String plain = text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "_");
+        plain = plain.substring(0, Math.min(plain.length(), MAX_NAME_LENGTH));
+        return plain.equalsIgnoreCase(text) ? plain : plain + "-" + Integer.toHexString(text.hashCode());
+    }
+}

@@ -1,0 +1,146 @@
+package dev.corrosion.spring.autoconfigure;
+
+import dev.corrosion.node.members.SeedRegistry;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Registry of the nodes in development mode on this machine. Each keeps a file locked while it runs, so the entry of a killed
+ * process is recognized. The name of the file has the group and the port, its content is the path of the database.
+ */
+final class LocalNodes implements SeedRegistry {
+
+    private static final Logger log = LoggerFactory.getLogger(LocalNodes.class);
+    private static final Pattern NAME = Pattern.compile("(?<group>[-\\w]{36})\\.(?<port>\\d{1,5})\\.[-\\w]{36}\\.node");
+
+    /** Beyond the content, since Windows lets nobody else read locked bytes. */
+    private static final long LOCKED_BYTE = 1 << 20;
+
+    /** Entries of this process, which would lose a lock by reading the file. Guards all instances. */
+    private static final Map<Path, Path> OWN = new HashMap<>();
+
+    record Node(InetSocketAddress address, Path database) {}
+
+    private record Entry(Path file, FileChannel channel, InetSocketAddress address) {}
+
+    private final Path directory;
+    private final String group;
+    private final Path database;
+    private @Nullable Entry entry;
+
+    /** @param group any text; only nodes with the same one see each other */
+    LocalNodes(Path directory, String group, Path database) {
+        this.directory = directory;
+        this.group =
+                UUID.nameUUIDFromBytes(group.getBytes(StandardCharsets.UTF_8)).toString();
+        this.database = database.toAbsolutePath().normalize();
+    }
+
+    @Override
+    public void register(InetSocketAddress address) {
+        String name = group + "." + address.getPort() + "." + UUID.randomUUID();
+        Path file = directory.resolve(name + ".node");
+        synchronized (OWN) {
+            try {
+                // Others delete entries that are not locked, so the file gets its name last.
+                Path draft =
+                        Files.writeString(Files.createDirectories(directory).resolve(name), database.toString());
+                entry = new Entry(file, FileChannel.open(draft, StandardOpenOption.WRITE), address);
+                entry.channel().lock(LOCKED_BYTE, 1, false);
+                Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+                OWN.put(file, database);
+            } catch (IOException e) {
+                close();
+                log.warn(
+                        "Other applications on this machine cannot find this one, because {} is not writable ({}). Change java.io.tmpdir, or set corrosion.cluster.bootstrap",
+                        directory,
+                        e.toString());
+            }
+        }
+    }
+
+    @Override
+    public List<InetSocketAddress> addresses() {
+        synchronized (OWN) {
+            Entry own = entry;
+            if (own != null && !Files.exists(own.file())) { // systems delete old temporary files
+                close();
+                register(own.address());
+            }
+        }
+        return others().stream().map(Node::address).toList();
+    }
+
+    /** Returns the other running nodes of the group, and deletes the entries of killed ones. */
+    List<Node> others() {
+        List<Node> nodes = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
+                Path other = name.matches() ? databaseIfRunning(file) : null;
+                if (other != null
+                        && !other.equals(database)
+                        && name.group("group").equals(group)) {
+                    int port = Integer.parseInt(name.group("port"));
+                    nodes.add(new Node(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), other));
+                }
+            }
+        } catch (IOException e) {
+            log.debug("Failed to list the nodes in {}: {}", directory, e.toString());
+        }
+        return nodes;
+    }
+
+    private static @Nullable Path databaseIfRunning(Path file) {
+        synchronized (OWN) {
+            if (OWN.containsKey(file)) {
+                return OWN.get(file);
+            }
+            try (FileChannel channel = FileChannel.open(file)) {
+                if (channel.tryLock(LOCKED_BYTE, 1, true) == null) {
+                    return Path.of(Files.readString(file));
+                }
+                Files.delete(file);
+            } catch (IOException | OverlappingFileLockException e) {
+                log.debug("Ignoring the entry {}: {}", file, e.toString());
+            }
+            return null;
+        }
+    }
+
+    @Override
+    public void close() {
+        synchronized (OWN) {
+            Entry own = entry;
+            entry = null;
+            if (own != null) {
+                OWN.remove(own.file());
+                try {
+                    own.channel().close();
+                    Files.deleteIfExists(own.file());
+                } catch (IOException e) {
+                    log.debug("Failed to delete {}: {}", own.file(), e.toString());
+                }
+            }
+        }
+    }
+}
