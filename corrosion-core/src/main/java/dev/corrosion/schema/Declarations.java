@@ -1,10 +1,8 @@
 package dev.corrosion.schema;
 
 import dev.corrosion.CorrosionOptions.SchemaSource;
-import dev.corrosion.SchemaException;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,19 +27,14 @@ final class Declarations {
         this.statements = statements;
     }
 
-    /** Returns the sources with blanks in place of removed declarations, so that line numbers are preserved. */
-    static List<SchemaSource> merge(List<SchemaSource> sources) {
-        List<SchemaStatement> statements = new ArrayList<>();
-        try {
-            sources.stream().distinct().forEach(source -> statements.addAll(SchemaStatement.split(source)));
-            statements.forEach(SchemaStatement::creates);
-        } catch (SchemaException e) {
-            return sources; // rejected with this reason when the schema is read
-        }
+    /** Returns the declarations that remain. */
+    static List<SchemaStatement> merge(List<SchemaStatement> statements) {
         Declarations declarations = new Declarations(statements);
         declarations.leaveOutReplaced();
         declarations.leaveOutRepeated();
-        return sources.stream().distinct().map(declarations::remaining).toList();
+        return statements.stream()
+                .filter(statement -> !declarations.leftOut.contains(statement))
+                .toList();
     }
 
     /**
@@ -98,18 +91,6 @@ final class Declarations {
                 }
             }
         }
-    }
-
-    private SchemaSource remaining(SchemaSource source) {
-        StringBuilder sql = new StringBuilder(source.sql());
-        for (SchemaStatement statement : leftOut) {
-            if (statement.source().equals(source)) {
-                int start = statement.tokens().get(0).start();
-                String blank = statement.sql().replaceAll("[^\n]", " ");
-                sql.replace(start, start + blank.length(), blank);
-            }
-        }
-        return new SchemaSource(source.name(), sql.toString(), source.replaces());
     }
 
     /** Triggers have a separate namespace. */

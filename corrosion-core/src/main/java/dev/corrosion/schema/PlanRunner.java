@@ -31,6 +31,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteErrorCode;
 
 /** Executes the steps of a plan and updates the replication of each table, inside the caller's transaction. */
 final class PlanRunner {
@@ -48,13 +49,18 @@ final class PlanRunner {
         this.replica = replica;
     }
 
-    void run(List<PlannedStep> steps, DeclaredSchema declared) throws SQLException {
+    /** @throws dev.corrosion.SchemaException with the step that failed, or with all tables whose rows do not fit */
+    void run(List<PlannedStep> steps, DeclaredSchema declared, SchemaFaults faults) throws SQLException {
         if (steps.isEmpty()) {
             return;
         }
         replica.beginSchemaChange(connection);
         for (PlannedStep planned : steps) {
-            log.info("schema: {}", planned.step().description());
+            if (faults.count() == 0) {
+                log.info("schema: {}", planned.step().description());
+            } else if (!(planned.step() instanceof RebuildTable || planned.step() instanceof AdoptTable)) {
+                continue; // does not check rows, and may need the step that failed
+            }
             try {
                 if (planned.step() instanceof RebuildTable rebuild) {
                     rebuild(
@@ -64,17 +70,41 @@ final class PlanRunner {
                 } else {
                     run(planned.step(), declared);
                 }
-            } catch (SQLException e) {
-                throw planned.failed(e);
-            } catch (UnfitRowsException e) {
-                throw planned.failed(String.valueOf(e.getMessage()), e);
+            } catch (SQLException | UnfitRowsException e) {
+                faults.add(
+                        planned.statement(),
+                        e instanceof SQLException sql
+                                ? planned.failed(sql)
+                                : planned.failed(String.valueOf(e.getMessage()), e));
+                if (!prepareToGoOn(e)) {
+                    break;
+                }
             }
         }
+        faults.requireNone();
         for (String table : outdated) {
             dropRecordingTriggers(table);
             replica.refresh(connection, table);
         }
         replica.endSchemaChange(connection);
+    }
+
+    /** Removes what a step has left that failed for its rows, and returns whether other tables can be tried. */
+    private boolean prepareToGoOn(Exception failure) throws SQLException {
+        if (failure instanceof SQLException e && e.getErrorCode() != SQLiteErrorCode.SQLITE_CONSTRAINT.code) {
+            return false;
+        }
+        try (Statement statement = connection.createStatement()) {
+            try {
+                statement.execute("BEGIN");
+                statement.execute("ROLLBACK");
+                return false; // ON CONFLICT ROLLBACK has ended the transaction, so further steps would be committed
+            } catch (SQLException stillOpen) {
+                statement.execute("DROP TABLE IF EXISTS " + quote(TableRebuild.NEW));
+                statement.execute("DROP TABLE IF EXISTS " + TableRebuild.WRITTEN);
+                return true;
+            }
+        }
     }
 
     private void run(Step step, DeclaredSchema declared) throws SQLException {

@@ -2,29 +2,38 @@ package dev.corrosion.schema;
 
 import static dev.corrosion.sql.SqlNames.quote;
 
-import dev.corrosion.SchemaException;
-import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.SqlValues;
 import dev.corrosion.sql.UnicodeText;
+import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks whether a table can be replicated. A merge sets single columns of single rows in any order, so everything is
  * rejected that would make it fail on some nodes, or leave nodes with different contents.
  */
 final class ReplicationRules {
+
+    private static final Logger log = LoggerFactory.getLogger(ReplicationRules.class);
+
+    /** Words with which other databases number rows, and which SQLite takes for a part of the type. */
+    private static final Pattern NUMBERED = Pattern.compile("(?i)\\b((SMALL|BIG)?SERIAL|IDENTITY|AUTO_INCREMENT)\\b");
 
     private static final List<String> RESERVED = List.of("corrosion_", "__corrosion");
 
@@ -40,13 +49,15 @@ final class ReplicationRules {
             "UNIQUE constraints besides the primary key cannot be guaranteed: two nodes may write one row each, and both rows exist after"
                     + " the merge. Use the primary key, or check for duplicates when reading";
 
+    static final String OWN_KEY = "use a globally unique key, such as a UUID as TEXT";
+
     private final Connection scratch;
-    private final DeclaredSchema schema;
+    private final SchemaFaults faults;
     private final DeclaredSchema.Table table;
 
-    ReplicationRules(Connection scratch, DeclaredSchema schema, DeclaredSchema.Table table) {
+    ReplicationRules(Connection scratch, DeclaredSchema.Table table, SchemaFaults faults) {
         this.scratch = scratch;
-        this.schema = schema;
+        this.faults = faults;
         this.table = table;
     }
 
@@ -71,29 +82,35 @@ final class ReplicationRules {
     }
 
     /** Rejects names reserved for the node's own tables and triggers. */
-    static void checkName(SchemaStatement statement, String name) {
+    static void checkName(SchemaStatement statement, String name, SchemaFaults faults) {
         if (isReserved(name)) {
-            throw statement.refused(
-                    name + ": names that begin with " + String.join(" or ", RESERVED) + " are reserved");
+            faults.add(
+                    statement,
+                    null,
+                    name + ": names that begin with " + String.join(" or ", RESERVED)
+                            + " are reserved; choose another name");
         }
     }
 
     private void checkKey() {
         if (table.columns().key().isEmpty()) {
-            throw refused(null, "it has no PRIMARY KEY, so nodes could not identify its rows");
+            refuse(
+                    null,
+                    "it has no PRIMARY KEY, so nodes could not identify its rows. Add a key such as id TEXT PRIMARY KEY, or"
+                            + " PRIMARY KEY (a, b) with the columns that identify a row");
         }
         table.statement().tokens().stream()
                 .filter(token -> token.is("AUTOINCREMENT"))
                 .findFirst()
                 .ifPresent(token -> {
-                    throw refused(
+                    refuse(
                             token,
-                            "AUTOINCREMENT assigns the same numbers on every node; use a globally unique key,"
-                                    + " such as a UUID as TEXT");
+                            "AUTOINCREMENT assigns the same numbers to "
+                                    + table.columns().key().get(0).name() + " on every node; remove it and " + OWN_KEY);
                 });
         for (Column column : table.columns().key()) {
             if (column.type().isEmpty() || column.type().equalsIgnoreCase("ANY")) {
-                throw refused(
+                refuse(
                         definition(column),
                         "the key column " + column.name() + " has no type, so 1 and 1.0 would be one key in some"
                                 + " places and two in others; declare it TEXT, INTEGER or BLOB");
@@ -104,23 +121,45 @@ final class ReplicationRules {
     private void checkColumns() throws SQLException {
         for (Column column : table.columns().columns()) {
             if (column.name().equals(Change.SENTINEL)) {
-                throw refused(definition(column), "the column name " + Change.SENTINEL + " is reserved");
+                refuse(definition(column), "the column name " + Change.SENTINEL + " is reserved; choose another name");
+            }
+            if (NUMBERED.matcher(column.type()).find()) {
+                log.warn(
+                        "{}: the type {} generates no values for the column {} of the table {}; pass one with each INSERT, and {}",
+                        table.statement().location(definition(column)),
+                        column.type(),
+                        column.name(),
+                        table.name(),
+                        OWN_KEY);
             }
             boolean hasDefault =
                     column.defaultValue() != null && !column.defaultValue().equalsIgnoreCase("NULL");
             if (column.notNull() && column.key() == 0 && !column.generated() && !hasDefault) {
-                throw refused(
+                refuse(
                         definition(column),
                         "the column " + column.name() + " is NOT NULL without a DEFAULT, but a row may arrive before"
-                                + " this column of it; add a DEFAULT or drop NOT NULL");
+                                + " this column of it; " + defaultFor(column)
+                                + (table.columns().key().isEmpty() ? ", make it a part of the key," : "")
+                                + " or drop NOT NULL");
             }
             if (hasDefault && !isValidText(String.valueOf(column.defaultValue()))) {
-                throw refused(
+                refuse(
                         definition(column),
                         "the DEFAULT of the column " + column.name() + " is a text that is not valid UTF-8; make it a"
                                 + " BLOB");
             }
         }
+    }
+
+    private String defaultFor(Column column) {
+        if (checks(table.statement().tokens()).stream().anyMatch(check -> TableBody.mentions(check, column.name()))) {
+            return "add a DEFAULT that passes its CHECK";
+        }
+        return switch (SqlValues.affinity(column.type(), false)) {
+            case "TEXT" -> "write NOT NULL DEFAULT ''";
+            case "INTEGER", "REAL" -> "write NOT NULL DEFAULT 0";
+            default -> "add a DEFAULT";
+        };
     }
 
     /** Only an expression can produce another text; one that SQLite cannot compute produces none. */
@@ -139,15 +178,15 @@ final class ReplicationRules {
 
     private void checkIndexes() throws SQLException {
         try (PreparedStatement select =
-                scratch.prepareStatement("SELECT name, \"unique\", origin FROM pragma_index_list(?)")) {
+                scratch.prepareStatement("SELECT name, origin FROM pragma_index_list(?) ORDER BY seq DESC")) {
             select.setString(1, table.name());
             try (ResultSet rows = select.executeQuery()) {
                 while (rows.next()) {
                     String index = rows.getString(1);
-                    if (rows.getString(3).equals("pk")) {
+                    if (rows.getString(2).equals("pk")) {
                         checkCollation(index);
-                    } else if (rows.getBoolean(2)) {
-                        throw refusedUnique(index);
+                    } else if (rows.getString(2).equals("u")) {
+                        refuseUnique(index);
                     }
                 }
             }
@@ -161,7 +200,7 @@ final class ReplicationRules {
             try (ResultSet rows = select.executeQuery()) {
                 while (rows.next()) {
                     if (!rows.getString(2).equalsIgnoreCase("BINARY")) {
-                        throw refused(
+                        refuse(
                                 table.columns()
                                         .find(rows.getString(1))
                                         .map(this::definition)
@@ -174,43 +213,57 @@ final class ReplicationRules {
         }
     }
 
-    private SchemaException refusedUnique(String index) {
-        Optional<SchemaStatement> declared = schema.other(Kind.INDEX, index).map(DeclaredSchema.Other::statement);
-        if (declared.isPresent()) {
-            return declared.get().refused("the table " + table.name() + " cannot be replicated: " + UNIQUE);
-        }
-        SqlToken at = table.statement().tokens().stream()
-                .filter(token -> token.is("UNIQUE"))
-                .findFirst()
-                .orElse(null);
-        return refused(at, UNIQUE);
+    private void refuseUnique(String index) throws SQLException {
+        List<String> columns = texts("SELECT name FROM pragma_index_info(?)", index);
+        refuse(constraint("UNIQUE", columns), UNIQUE + ", and remove UNIQUE from (" + String.join(", ", columns) + ")");
     }
 
     private void checkForeignKeys() throws SQLException {
-        try (PreparedStatement select =
-                scratch.prepareStatement("SELECT \"from\", on_update, on_delete FROM pragma_foreign_key_list(?)")) {
-            select.setString(1, table.name());
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    for (int action = 2; action <= 3; action++) {
-                        if (!rows.getString(action).equalsIgnoreCase("NO ACTION")) {
-                            throw refused(
-                                    table.columns()
-                                            .find(rows.getString(1))
-                                            .map(this::definition)
-                                            .orElse(null),
-                                    "the foreign key of " + rows.getString(1) + " has the action "
-                                            + rows.getString(action)
-                                            + ", but foreign keys are not enforced: rows arrive"
-                                            + " in any order. Write the action into your transaction");
-                        }
-                    }
-                }
+        for (String id : texts("SELECT DISTINCT id FROM pragma_foreign_key_list(?) ORDER BY id DESC", table.name())) {
+            String key = " FROM pragma_foreign_key_list(?1) WHERE id = " + id;
+            List<String> actions = texts(
+                    "SELECT 'ON UPDATE ' || on_update" + key + " UNION SELECT 'ON DELETE ' || on_delete" + key
+                            + " ORDER BY 1 DESC",
+                    table.name());
+            actions.removeIf(action -> action.endsWith("NO ACTION"));
+            if (!actions.isEmpty()) {
+                List<String> columns = texts("SELECT \"from\"" + key, table.name());
+                refuse(
+                        constraint("REFERENCES", columns),
+                        "the foreign key of " + String.join(", ", columns)
+                                + " has an action, but foreign keys are not enforced: rows arrive in any order. Remove "
+                                + String.join(" and ", actions) + ", and write the action into your transaction");
             }
         }
     }
 
-    private void checkChecks() throws SQLException {
+    private List<String> texts(String query, String parameter) throws SQLException {
+        try (PreparedStatement select = scratch.prepareStatement(query)) {
+            select.setString(1, parameter);
+            List<String> texts = new ArrayList<>();
+            try (ResultSet rows = select.executeQuery()) {
+                while (rows.next()) {
+                    texts.add(rows.getString(1));
+                }
+            }
+            return texts;
+        }
+    }
+
+    /** Returns the beginning of the definition that has a constraint on the given columns. */
+    private @Nullable SqlToken constraint(String keyword, List<String> columns) {
+        return table.body().definitions().stream()
+                .filter(one -> one.has(keyword)
+                        && columns.stream()
+                                .allMatch(name -> one.isConstraint()
+                                        ? TableBody.mentions(one.tokens(), name)
+                                        : one.isColumn(name)))
+                .min(Comparator.comparingInt(one -> one.tokens().size()))
+                .map(TableBody.Definition::first)
+                .orElse(null);
+    }
+
+    private void checkChecks() {
         for (List<SqlToken> check : checks(table.statement().tokens())) {
             checkCheck(check.get(0), check.subList(1, check.size()));
         }
@@ -224,7 +277,7 @@ final class ReplicationRules {
                 .toList();
     }
 
-    private static int closing(List<SqlToken> tokens, int open) {
+    static int closing(List<SqlToken> tokens, int open) {
         int depth = 0;
         for (int i = open; i < tokens.size(); i++) {
             depth += tokens.get(i).is("(") ? 1 : tokens.get(i).is(")") ? -1 : 0;
@@ -236,22 +289,24 @@ final class ReplicationRules {
     }
 
     /** @param expression expression with its parentheses */
-    private void checkCheck(SqlToken at, List<SqlToken> expression) throws SQLException {
+    private void checkCheck(SqlToken at, List<SqlToken> expression) {
         List<Column> used = table.columns().columns().stream()
                 .filter(column -> TableBody.mentions(expression, column.name()))
                 .toList();
         if (used.size() > 1) {
-            throw refused(
+            refuse(
                     at,
-                    "a CHECK over several columns cannot hold: each node may change one of them, and the merge"
-                            + " has both changes. Check it when you write");
+                    "a CHECK over several columns ("
+                            + String.join(", ", used.stream().map(Column::name).toList())
+                            + ") cannot hold: each node may change one of them, and the merge"
+                            + " has both changes. Remove it, and check it when you write");
         }
         if (used.size() == 1 && used.get(0).key() == 0 && !used.get(0).generated()) {
             checkDefault(at, used.get(0), expression);
         }
     }
 
-    private void checkDefault(SqlToken at, Column column, List<SqlToken> expression) throws SQLException {
+    private void checkDefault(SqlToken at, Column column, List<SqlToken> expression) {
         String check = table.statement()
                 .source()
                 .sql()
@@ -260,14 +315,19 @@ final class ReplicationRules {
                         expression.get(expression.size() - 1).end());
         String value = column.defaultValue() == null ? "NULL" : column.defaultValue();
         try (Statement statement = scratch.createStatement();
-                ResultSet row = statement.executeQuery(
-                        "SELECT NOT " + check + " FROM (SELECT " + value + " AS " + quote(column.name()) + ")")) {
+                ResultSet row = statement.executeQuery("SELECT NOT " + check + " FROM (SELECT " + value + " AS "
+                        + quote(column.name()) + ") AS " + quote(table.name()))) {
             if (row.next() && row.getBoolean(1)) {
-                throw refused(
+                refuse(
                         at,
                         "the DEFAULT of the column " + column.name() + " breaks its own CHECK, but a row may"
                                 + " arrive before this column of it; choose a DEFAULT that passes");
             }
+        } catch (SQLException e) {
+            refuse(
+                    at,
+                    "the CHECK of the column " + column.name() + " fails for its DEFAULT: " + SqlErrors.reason(e)
+                            + "; change one of them");
         }
     }
 
@@ -278,7 +338,7 @@ final class ReplicationRules {
                 .orElse(null);
     }
 
-    private SchemaException refused(@Nullable SqlToken at, String why) {
-        return table.statement().refused(at, "the table " + table.name() + " cannot be replicated: " + why, null);
+    private void refuse(@Nullable SqlToken at, String why) {
+        faults.add(table.statement(), at, "the table " + table.name() + " cannot be replicated: " + why);
     }
 }

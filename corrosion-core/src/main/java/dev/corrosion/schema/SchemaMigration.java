@@ -49,8 +49,12 @@ public final class SchemaMigration {
             SchemaMemory memory = SchemaMemory.read(connection);
             Set<String> replicated = PresentSchema.replicated(connection);
             PresentSchema present = PresentSchema.read(connection);
-            return asPlan(
-                    new SchemaPlanner(connection, declared, present, memory, replicated, allowDestructive).plan());
+            SchemaFaults faults = new SchemaFaults(sources);
+            List<PlannedStep> steps = new SchemaPlanner(
+                            connection, declared, present, memory, replicated, allowDestructive, faults)
+                    .plan();
+            faults.requireNone();
+            return asPlan(steps);
         } catch (SQLException e) {
             throw new SchemaException(
                     "failed to read the schema of the database " + database + ": " + SqlErrors.reason(e), e);
@@ -97,13 +101,16 @@ public final class SchemaMigration {
             PresentSchema present = PresentSchema.read(connection);
             Set<String> replicated =
                     replica.tables().stream().map(ReplicatedTable::name).collect(Collectors.toSet());
-            List<PlannedStep> steps =
-                    new SchemaPlanner(connection, declared, present, memory, replicated, allowDestructive).plan();
+            SchemaFaults faults = new SchemaFaults(sources);
+            List<PlannedStep> steps = new SchemaPlanner(
+                            connection, declared, present, memory, replicated, allowDestructive, faults)
+                    .plan();
             if (!allowDestructive) {
-                refuseDestructive(steps);
+                refuseDestructive(steps, faults);
             }
+            faults.requireNone();
             logDifferences(declared, present, memory, replicated, allowDestructive);
-            new PlanRunner(connection, replica).run(steps, declared);
+            new PlanRunner(connection, replica).run(steps, declared, faults);
             memory.update(
                     connection, declared, PresentSchema.read(connection), allowDestructive && declared.hasOwnTables());
             new KeptTables(connection, replica, application).declare(declared, now);
@@ -129,17 +136,21 @@ public final class SchemaMigration {
         return new SchemaPlan(steps.stream().map(PlannedStep::step).toList());
     }
 
-    private static void refuseDestructive(List<PlannedStep> steps) {
+    private static void refuseDestructive(List<PlannedStep> steps, SchemaFaults faults) {
         List<PlannedStep> destructive =
                 steps.stream().filter(planned -> planned.step().isDestructive()).toList();
-        if (!destructive.isEmpty()) {
+        String advice = "Declare what the database has, or allow it with corrosion.schema.allow-destructive=true";
+        if (faults.count() > 0) {
+            destructive.forEach(planned -> faults.add(
+                    planned.statement(),
+                    new SchemaException(planned.describe() + ". This drops or changes data. " + advice)));
+        } else if (!destructive.isEmpty()) {
             throw new SchemaException(destructive.stream()
                     .map(planned -> "\n  " + planned.describe())
                     .collect(Collectors.joining(
                             "",
                             "the declared schema drops or changes data:",
-                            "\nDeclare what the database has, or allow it with corrosion.schema.allow-destructive=true."
-                                    + " Nothing was changed")));
+                            "\n" + advice + ". Nothing was changed")));
         }
     }
 

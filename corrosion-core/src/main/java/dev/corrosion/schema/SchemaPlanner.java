@@ -43,6 +43,7 @@ final class SchemaPlanner {
     private final DeclaredSchema declared;
     private final PresentSchema present;
     private final SchemaMemory memory;
+    private final SchemaFaults faults;
     private final Set<String> replicated;
     /** Whether undeclared tables and columns are deleted. Never in a cluster, which relies on each node's ledger. */
     private final boolean discards;
@@ -59,17 +60,19 @@ final class SchemaPlanner {
             PresentSchema present,
             SchemaMemory memory,
             Set<String> replicated,
-            boolean allowDestructive)
+            boolean allowDestructive,
+            SchemaFaults faults)
             throws SQLException {
         this.connection = connection;
         this.declared = declared;
         this.present = present;
         this.memory = memory;
+        this.faults = faults;
         this.replicated = replicated;
         this.discards = allowDestructive && !InsertStatement.isClustered(connection);
     }
 
-    /** @throws SchemaException if no plan leads to the declared schema */
+    /** Returns the steps. They lead to the declared schema only if no fault was reported. */
     List<PlannedStep> plan() throws SQLException {
         dropOthers();
         for (Table table : declared.tables()) {
@@ -129,9 +132,12 @@ final class SchemaPlanner {
             return;
         }
         if (!there.name().equals(table.name())) {
-            throw table.statement()
-                    .refused("the table is called " + there.name()
-                            + " in the database; nodes tell tables apart by their exact names");
+            faults.add(
+                    table.statement(),
+                    null,
+                    "the table is called " + there.name()
+                            + " in the database; nodes tell tables apart by their exact names, so write "
+                            + there.name());
         }
         refuseUniqueIndexes(table);
         if (!there.sql().equals(table.sql())) {
@@ -155,24 +161,23 @@ final class SchemaPlanner {
     private void refuseUniqueIndexes(Table table) {
         for (Item item : present.dependents(table.name())) {
             if (item.isUniqueIndex() && !dropped.contains(item)) {
-                throw table.statement()
-                        .refused("the table " + table.name() + " cannot be replicated: the database has the index "
-                                + item.name() + " on it, and " + ReplicationRules.UNIQUE + ". Drop the index");
+                faults.add(
+                        table.statement(),
+                        null,
+                        "the table " + table.name() + " cannot be replicated: the database has the index " + item.name()
+                                + " on it, and " + ReplicationRules.UNIQUE + ". Drop the index");
             }
         }
     }
 
     private void alter(Table table, Item there) throws SQLException {
         TableColumns columns = TableColumns.read(connection, table.name());
+        int before = faults.count();
         TableDifference difference =
-                TableDifference.of(table, columns, TableBody.of(SqlTokenizer.tokenizeStored(there.sql())));
-        if (difference.isEmpty()) {
+                TableDifference.of(table, columns, TableBody.of(SqlTokenizer.tokenizeStored(there.sql())), faults);
+        refuseVaryingDefaults(table, columns);
+        if (difference.isEmpty() || faults.count() > before) {
             return;
-        }
-        for (Column column : difference.added()) {
-            if (!column.generated()) {
-                TableRebuild.defaultLiteral(table, column); // rejects defaults that are not the same on every node
-            }
         }
         Map<String, String> additions = new LinkedHashMap<>();
         for (Column column : difference.added()) {
@@ -195,6 +200,24 @@ final class SchemaPlanner {
         }
         additions.forEach((column, sql) -> add(new AddColumn(table.name(), column, List.of(sql)), table.statement()));
         removals.forEach((column, sql) -> add(new DropColumn(table.name(), column, List.of(sql)), table.statement()));
+    }
+
+    /** Existing rows take new defaults, which must therefore be the same on every node. */
+    private void refuseVaryingDefaults(Table table, TableColumns columns) {
+        for (Column column : table.columns().columns()) {
+            boolean taken = columns.find(column.name())
+                    .map(old -> replicated.contains(table.name())
+                            && !old.generated()
+                            && !TableRebuild.sameDefault(column, old))
+                    .orElse(column.key() == 0);
+            if (taken && !column.generated()) {
+                try {
+                    TableRebuild.defaultLiteral(table, column);
+                } catch (SchemaException e) {
+                    faults.add(table.statement(), e);
+                }
+            }
+        }
     }
 
     private static String addition(Table table, Column column) {

@@ -1,8 +1,8 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.store.SqlErrors;
@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param source source that contains it
  * @param tokens tokens without the semicolon; never empty
+ * @param written text for messages, which is that of the tokens unless the statement is {@linkplain #rewritten rewritten}
  */
-record SchemaStatement(SchemaSource source, List<SqlToken> tokens) {
+record SchemaStatement(SchemaSource source, List<SqlToken> tokens, String written) {
 
     /** Maximum length of a statement quoted in a message. */
     private static final int MAX_QUOTED = 100;
@@ -27,13 +28,7 @@ record SchemaStatement(SchemaSource source, List<SqlToken> tokens) {
     private static final Pattern NEAR = Pattern.compile("near \"(.+)\": syntax error", Pattern.DOTALL);
 
     /** Returns all statements of a source. */
-    static List<SchemaStatement> split(SchemaSource source) {
-        List<SqlToken> tokens;
-        try {
-            tokens = SqlTokenizer.tokenize(source.sql());
-        } catch (CorrosionException e) {
-            throw new SchemaException(source.name() + ", " + e.getMessage(), e);
-        }
+    static List<SchemaStatement> split(SchemaSource source, List<SqlToken> tokens) {
         List<SchemaStatement> statements = new ArrayList<>();
         List<SqlToken> statement = new ArrayList<>();
         for (SqlToken token : tokens) {
@@ -60,8 +55,21 @@ record SchemaStatement(SchemaSource source, List<SqlToken> tokens) {
 
     private static void add(List<SchemaStatement> statements, SchemaSource source, List<SqlToken> tokens) {
         if (!tokens.isEmpty()) {
-            statements.add(new SchemaStatement(source, tokens));
+            statements.add(new SchemaStatement(source, tokens, new TableBody.Definition(tokens).text(source.sql())));
         }
+    }
+
+    /** Returns another text in the place of this statement, to look for faults behind those that it leaves out. */
+    SchemaStatement rewritten(String text) {
+        if (text.equals(sql())) {
+            return this;
+        }
+        SchemaSource other = new SchemaSource(source.name(), onItsLine(text), source.replaces());
+        return new SchemaStatement(other, SqlTokenizer.tokenizeStored(other.sql()), written);
+    }
+
+    String onItsLine(String text) {
+        return "\n".repeat(line(null) - 1) + text;
     }
 
     String sql() {
@@ -76,8 +84,7 @@ record SchemaStatement(SchemaSource source, List<SqlToken> tokens) {
     String creates() {
         if (!word(0, "CREATE")) {
             throw refused(tokens.get(0).text() + " does not belong into a schema: it holds CREATE TABLE, CREATE INDEX,"
-                    + " CREATE VIEW and CREATE TRIGGER only. It says what the tables are to be; new columns are added to"
-                    + " the database when they are added to CREATE TABLE");
+                    + " CREATE VIEW and CREATE TRIGGER only. " + advice(0));
         }
         int at = word(1, "UNIQUE") ? 2 : 1;
         for (String type : List.of("table", "index", "view", "trigger")) {
@@ -86,22 +93,42 @@ record SchemaStatement(SchemaSource source, List<SqlToken> tokens) {
             }
         }
         throw refused("CREATE " + (at < tokens.size() ? tokens.get(at).text() : "") + " cannot be replicated: only"
-                + " plain tables, indexes, views and triggers can");
+                + " plain tables, indexes, views and triggers can. " + advice(at));
+    }
+
+    private String advice(int keyword) {
+        return switch (keyword < tokens.size()
+                ? SqlNames.lower(tokens.get(keyword).text())
+                : "") {
+            case "alter" -> "Write columns and constraints into CREATE TABLE; the database is changed to match it";
+            case "insert", "replace", "merge", "update", "delete", "copy" ->
+                "Write rows from the application, or with corrosion exec";
+            case "sequence" -> "Remove it, and " + ReplicationRules.OWN_KEY;
+            case "type", "domain" -> "Remove it, and declare its columns as TEXT with a CHECK";
+            case "virtual" -> "Declare a plain table";
+            default -> "Remove the statement";
+        };
     }
 
     /** Returns the name of the created object without that of a database; null if there is none. */
-    @Nullable String name() {
-        int at = word(1, "UNIQUE") ? 3 : 2;
+    @Nullable
+    String name() {
+        int at = nameIndex();
+        return at < tokens.size() ? tokens.get(at).name() : null;
+    }
+
+    int nameIndex() {
+        int at = word(1, "UNIQUE") || word(1, "VIRTUAL") ? 3 : 2;
         if (word(at, "IF") && word(at + 1, "NOT") && word(at + 2, "EXISTS")) {
             at += 3;
         }
         if (word(at + 1, ".")) {
             at += 2;
         }
-        return at < tokens.size() ? tokens.get(at).name() : null;
+        return at;
     }
 
-    private boolean word(int index, String word) {
+    boolean word(int index, String word) {
         return index < tokens.size() && tokens.get(index).is(word);
     }
 
@@ -111,8 +138,11 @@ record SchemaStatement(SchemaSource source, List<SqlToken> tokens) {
      * @param at token of the statement; null for the first
      */
     String location(@Nullable SqlToken at) {
-        SqlToken token = at == null ? tokens.get(0) : at;
-        return source.name() + ", line " + SqlTokenizer.line(source.sql(), token.start());
+        return source.name() + ", line " + line(at);
+    }
+
+    int line(@Nullable SqlToken at) {
+        return SqlTokenizer.line(source.sql(), (at == null ? tokens.get(0) : at).start());
     }
 
     SchemaException refused(String why) {
@@ -137,7 +167,10 @@ record SchemaStatement(SchemaSource source, List<SqlToken> tokens) {
     }
 
     private String firstLine() {
-        String line = sql().lines().findFirst().orElse("").strip();
+        return shortened(written.lines().findFirst().orElse("").strip());
+    }
+
+    static String shortened(String line) {
         return line.length() <= MAX_QUOTED ? line : line.substring(0, MAX_QUOTED) + "...";
     }
 }

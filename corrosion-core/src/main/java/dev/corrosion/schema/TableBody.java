@@ -31,6 +31,10 @@ record TableBody(List<Definition> definitions, String options) {
             return tokens.get(0);
         }
 
+        boolean has(String keyword) {
+            return tokens.stream().anyMatch(token -> token.is(keyword));
+        }
+
         boolean isColumn(String name) {
             return !isConstraint() && SqlNames.same(first().name(), name);
         }

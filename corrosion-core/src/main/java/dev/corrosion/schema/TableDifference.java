@@ -1,6 +1,5 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.SchemaException;
 import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.schema.TableBody.Definition;
 import dev.corrosion.schema.TableColumns.Column;
@@ -29,10 +28,10 @@ record TableDifference(List<Column> added, List<Column> lost, List<Change> chang
      */
     record Change(@Nullable SqlToken at, String what) {}
 
-    /** @throws SchemaException if the change is impossible: another primary key, or another spelling of a name */
-    static TableDifference of(Table declared, TableColumns present, TableBody presentBody) {
-        refuseOtherKey(declared, present);
-        refuseOtherSpelling(declared, present);
+    /** @param faults takes the changes that are impossible: another primary key, or another spelling of a name */
+    static TableDifference of(Table declared, TableColumns present, TableBody presentBody, SchemaFaults faults) {
+        refuseOtherKey(declared, present, faults);
+        refuseOtherSpelling(declared, present, faults);
         List<Column> added = declared.columns().columns().stream()
                 .filter(column -> present.find(column.name()).isEmpty())
                 .toList();
@@ -56,11 +55,12 @@ record TableDifference(List<Column> added, List<Column> lost, List<Change> chang
         return added.isEmpty() && lost.isEmpty() && changes.isEmpty();
     }
 
-    private static void refuseOtherKey(Table declared, TableColumns present) {
+    private static void refuseOtherKey(Table declared, TableColumns present, SchemaFaults faults) {
         String now = describeKey(declared.columns());
         String before = describeKey(present);
         if (!SqlNames.same(now, before)) {
-            throw refused(
+            refuse(
+                    faults,
                     declared,
                     declared.columns().key().stream().findFirst().flatMap(column -> declared.body()
                             .column(column.name())),
@@ -76,16 +76,18 @@ record TableDifference(List<Column> added, List<Column> lost, List<Change> chang
                 .collect(Collectors.joining(", "));
     }
 
-    private static void refuseOtherSpelling(Table declared, TableColumns present) {
+    private static void refuseOtherSpelling(Table declared, TableColumns present, SchemaFaults faults) {
         for (Column column : declared.columns().columns()) {
             Optional<Column> before = present.find(column.name());
             if (before.isPresent() && !before.get().name().equals(column.name())) {
-                throw refused(
+                refuse(
+                        faults,
                         declared,
                         declared.body().column(column.name()),
                         "the column " + column.name() + " is called "
                                 + before.get().name()
-                                + " in the database; nodes tell columns apart by their exact names");
+                                + " in the database; nodes tell columns apart by their exact names, so write "
+                                + before.get().name());
             }
         }
     }
@@ -139,11 +141,10 @@ record TableDifference(List<Column> added, List<Column> lost, List<Change> chang
         return body.definitions().stream().map(Definition::normal).collect(Collectors.toSet());
     }
 
-    private static SchemaException refused(Table declared, Optional<Definition> at, String why) {
-        return declared.statement()
-                .refused(
-                        at.map(Definition::first).orElse(null),
-                        "the table " + declared.name() + " cannot be changed: " + why,
-                        null);
+    private static void refuse(SchemaFaults faults, Table declared, Optional<Definition> at, String why) {
+        faults.add(
+                declared.statement(),
+                at.map(Definition::first).orElse(null),
+                "the table " + declared.name() + " cannot be changed: " + why);
     }
 }

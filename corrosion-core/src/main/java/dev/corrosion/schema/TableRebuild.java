@@ -71,7 +71,7 @@ final class TableRebuild {
                 "PRAGMA legacy_alter_table = OFF");
     }
 
-    private static boolean sameDefault(Column column, Column before) {
+    static boolean sameDefault(Column column, Column before) {
         return column.key() > 0 || Objects.equals(column.defaultValue(), before.defaultValue());
     }
 

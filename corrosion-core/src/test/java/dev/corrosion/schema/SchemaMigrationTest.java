@@ -181,7 +181,7 @@ class SchemaMigrationTest extends SchemaTestBase {
                         + " SELECT 2; END;\n"))
                 .hasMessageContaining("source 1, line 4: no such table: main.t (in: CREATE TRIGGER)");
         assertThatThrownBy(() -> migrate("CREATE TABLE t (\n  id TEXT PRIMARY KEY,\n  a INT DEFALT 3\n);\n"))
-                .hasMessageContaining("source 1, line 3: near \"3\"");
+                .hasMessageContaining("source 1, line 3: the column a of the table t: near \"3\"");
     }
 
     @Test

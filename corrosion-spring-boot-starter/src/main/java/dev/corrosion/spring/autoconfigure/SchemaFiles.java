@@ -6,6 +6,7 @@ import dev.corrosion.SchemaException;
 import dev.corrosion.TextFile;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,16 +47,25 @@ final class SchemaFiles {
                 .filter(name -> name.getValue() > 1)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
-        return files.values().stream()
+        List<SchemaSource> sources = new ArrayList<>();
+        List<String> undecodable = new ArrayList<>();
+        for (SchemaFile file : files.values().stream()
                 .sorted(Comparator.comparing(SchemaFile::name))
-                .map(file -> source(
-                        file,
-                        repeated,
-                        files.values().stream()
-                                .filter(file::hides)
-                                .map(hidden -> label(hidden, repeated))
-                                .collect(Collectors.toSet())))
-                .toList();
+                .toList()) {
+            Set<String> replaces = files.values().stream()
+                    .filter(file::hides)
+                    .map(hidden -> label(hidden, repeated))
+                    .collect(Collectors.toSet());
+            try {
+                sources.add(source(file, repeated, replaces));
+            } catch (SchemaException e) {
+                undecodable.add(String.valueOf(e.getMessage()));
+            }
+        }
+        if (!undecodable.isEmpty()) {
+            throw new SchemaException(String.join("\n", undecodable));
+        }
+        return sources;
     }
 
     private List<Resource> find(String location) {

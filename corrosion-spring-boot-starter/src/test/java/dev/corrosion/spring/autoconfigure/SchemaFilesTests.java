@@ -103,6 +103,15 @@ class SchemaFilesTests {
         assertThat(read(DEFAULT)).containsExactly(new SchemaSource("a.sql", sql));
     }
 
+    @Test
+    void namesAllFilesInAnotherEncoding() throws IOException {
+        byte[] sql = "-- Z\u00fcrich".getBytes(StandardCharsets.ISO_8859_1);
+        classes("a.sql", sql);
+        classes("b.sql", sql);
+
+        assertThatThrownBy(() -> read(DEFAULT)).hasMessageContainingAll("a.sql, line 1", "b.sql, line 1");
+    }
+
     private static final String ORDERS = "CREATE TABLE orders (id TEXT NOT NULL PRIMARY KEY, customer TEXT);";
 
     private static final String SHORT_ORDERS = "CREATE TABLE Orders (id TEXT NOT NULL PRIMARY KEY);";
