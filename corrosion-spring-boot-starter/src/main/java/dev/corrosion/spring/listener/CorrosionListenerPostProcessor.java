@@ -22,8 +22,11 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
 import org.springframework.stereotype.Component;
 import org.springframework.util.ClassUtils;
 
@@ -78,8 +81,12 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
     }
 
     private static Map<Method, CorrosionListener> annotatedMethods(Class<?> type) {
-        return MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<@Nullable CorrosionListener>)
-                method -> AnnotatedElementUtils.findMergedAnnotation(method, CorrosionListener.class));
+        Map<Method, CorrosionListener> methods =
+                MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<@Nullable CorrosionListener>)
+                        method -> AnnotatedElementUtils.findMergedAnnotation(method, CorrosionListener.class));
+        List<Method> all = List.copyOf(methods.keySet());
+        methods.keySet().removeIf(method -> all.stream().anyMatch(full -> KotlinFunctions.isOverloadOf(method, full)));
+        return methods;
     }
 
     /**
@@ -118,9 +125,25 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
             throw new InvalidListenerException(listener.name(), "its bean " + beanName + " is not a singleton", null);
         }
         requireCallable(factory, listener, ScopedProxyUtils.getTargetBeanName(beanName));
+        reportUnawaited(listener, type, method);
         Runnable add = () -> beans.getBean(CorrosionListeners.class).add(listener, settings(listener, annotation));
         if (!keep(add)) {
             add.run();
+        }
+    }
+
+    private void reportUnawaited(ListenerMethod listener, Class<?> type, Method method) {
+        ResolvableType result = ResolvableType.forMethodReturnType(method, type);
+        boolean isWoven = method.getReturnType() == void.class
+                && beans.containsBean(TaskManagementConfigUtils.ASYNC_EXECUTION_ASPECT_BEAN_NAME)
+                && (AnnotatedElementUtils.hasAnnotation(method, Async.class)
+                        || AnnotatedElementUtils.hasAnnotation(type, Async.class));
+        if (isWoven || ListenerResults.hidesWork(result)) {
+            log.warn(
+                    "Listener {} cannot be awaited, since it {}: a call counts as done when the method returns, so later"
+                            + " failures are not noticed and its work may overlap. Return one CompletableFuture or Publisher",
+                    listener,
+                    isWoven ? "is void and @Async with AspectJ" : "returns " + result);
         }
     }
 
@@ -213,7 +236,8 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
     private Statement query(ListenerMethod listener, CorrosionListener annotation) {
         try {
             String sql = Objects.requireNonNull(beans.resolveEmbeddedValue(annotation.value()));
-            @Nullable Object[] values =
+            @Nullable
+            Object[] values =
                     Arrays.stream(annotation.parameters()).map(this::resolve).toArray();
             return Statement.of(sql, values);
         } catch (RuntimeException e) {

@@ -2,11 +2,11 @@ package dev.corrosion.spring.listener;
 
 import dev.corrosion.Row;
 import dev.corrosion.spring.Change;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Publisher;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -32,7 +32,13 @@ record ListenerMethod(String name, Object bean, Method method, boolean takesChan
     static ListenerMethod of(Object bean, Class<?> targetType, Method declared) {
         String name = name(targetType, declared);
         boolean isScheduled = AnnotatedElementUtils.hasAnnotation(declared, OncePerCluster.class);
-        if (isScheduled && (declared.getParameterCount() > 0 || !isScheduled(declared))) {
+        int parameters = isScheduled ? 0 : RowParameter.count(declared);
+        String library = KotlinFunctions.missingLibrary(declared, KotlinFunctions.parameters(declared) > parameters);
+        if (library != null) {
+            throw new InvalidListenerException(
+                    name, "to call this Kotlin function, add the dependency " + library, null);
+        }
+        if (isScheduled && (!KotlinFunctions.isCallableWith(declared, 0) || !isScheduled(declared))) {
             throw new InvalidListenerException(
                     name, "@OncePerCluster needs a @Scheduled method without parameters", null);
         }
@@ -45,10 +51,11 @@ record ListenerMethod(String name, Object bean, Method method, boolean takesChan
                     null);
         }
         try {
-            Method invocable = AopUtils.selectInvocableMethod(declared, bean.getClass());
+            Method invocable = bean instanceof ScopedObject && Modifier.isPrivate(declared.getModifiers())
+                    ? declared
+                    : AopUtils.selectInvocableMethod(declared, bean.getClass());
             ReflectionUtils.makeAccessible(invocable);
-            return new ListenerMethod(
-                    name, bean, invocable, parameter.isChange(), declared.getParameterCount(), parameter.rowType());
+            return new ListenerMethod(name, bean, invocable, parameter.isChange(), parameters, parameter.rowType());
         } catch (IllegalStateException e) { // the message explains how to correct the proxy
             throw new InvalidListenerException(name, String.valueOf(e.getMessage()), e);
         }
@@ -79,27 +86,18 @@ record ListenerMethod(String name, Object bean, Method method, boolean takesChan
         return name.append(')').toString();
     }
 
-    /**
-     * Invokes the method and, if it returns a publisher, waits for its completion. Signals the exception thrown by the
-     * method.
-     */
+    /** Invokes the method and waits for the end of its work, also if that goes on after it has returned. Signals its failure. */
     Mono<Void> call(Object... arguments) {
-        return Mono.defer(() -> invoke(arguments) instanceof Publisher<?> work ? Mono.when(work) : Mono.empty());
-    }
-
-    private @Nullable Object invoke(Object... arguments) {
-        try {
-            return method.invoke(bean, arguments);
-        } catch (InvocationTargetException e) {
-            if (e.getTargetException() instanceof Error error) {
-                // Reactor signals no LinkageError, OutOfMemoryError or StackOverflowError, so the call would never end.
-                throw new IllegalStateException(name + " failed: " + error, error);
-            }
-            ReflectionUtils.rethrowRuntimeException(e.getTargetException());
-            throw new IllegalStateException(e); // not reached, the previous line always throws
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException("Failed to invoke " + name, e);
-        }
+        return Mono.defer(() -> {
+                    try {
+                        return ListenerCall.begin(bean, method, arguments);
+                    } catch (Throwable e) {
+                        return Mono.error(e);
+                    }
+                })
+                // Operators of Reactor throw a LinkageError or StackOverflowError instead of signalling it, so the call
+                // would never end.
+                .onErrorMap(Error.class, error -> new IllegalStateException(name + " failed: " + error, error));
     }
 
     @Override
@@ -110,10 +108,14 @@ record ListenerMethod(String name, Object bean, Method method, boolean takesChan
     /** Parameter of a listener method. */
     record RowParameter(boolean isChange, Class<?> rowType) {
 
+        /** Returns the number of arguments that a listener gets. */
+        static int count(Method method) {
+            return method.getParameterCount() > 1 && method.getParameterTypes()[1] == DeliveryContext.class ? 2 : 1;
+        }
+
         /** Returns the parameter, or null if the method does not have the signature of a listener. */
         static @Nullable RowParameter of(Method method, Class<?> targetType) {
-            int count = method.getParameterCount();
-            if (count != 1 && !(count == 2 && method.getParameterTypes()[1] == DeliveryContext.class)) {
+            if (!KotlinFunctions.isCallableWith(method, count(method))) {
                 return null;
             }
             ResolvableType type = ResolvableType.forMethodParameter(method, 0, targetType);
