@@ -6,9 +6,10 @@ import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.listener.CorrosionListenerPostProcessor;
 import dev.corrosion.spring.listener.CorrosionListeners;
-import dev.corrosion.spring.listener.ScheduledCallPostProcessor;
+import dev.corrosion.spring.listener.ScheduledJobPostProcessor;
 import java.time.Duration;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -55,8 +56,8 @@ public final class CorrosionListenerAutoConfiguration {
 
     @Bean
     @Conditional(OnSharedListenerCondition.class)
-    static ScheduledCallPostProcessor corrosionScheduledCallPostProcessor(ConfigurableListableBeanFactory beans) {
-        return new ScheduledCallPostProcessor(beans);
+    static BeanFactoryPostProcessor corrosionJobs() {
+        return ScheduledJobPostProcessor::install;
     }
 
     @Bean

@@ -20,8 +20,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * </ul>
  *
  * <p>{@code T} is a record, a bean, a simple type or {@link dev.corrosion.Row}, as for {@link
- * dev.corrosion.spring.CorrosionTemplate}. Each method is called by one thread at a time, and may block. If it returns
- * a {@link org.reactivestreams.Publisher}, the call ends when the publisher completes. After a restart a method without
+ * dev.corrosion.spring.CorrosionTemplate}. Each method is called by one thread at a time, and may block. If it is
+ * {@code @Async}, suspends, or returns a future or a reactive type, the call ends with that work. After a restart a method without
  * a {@link #name} receives the initial result again, so its effects should be idempotent.
  *
  * <p>With {@link Delivery#ONE_INSTANCE} each change is handled by one instance of the application. The cluster remembers

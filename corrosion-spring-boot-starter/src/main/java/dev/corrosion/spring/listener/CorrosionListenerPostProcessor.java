@@ -21,6 +21,7 @@ import org.springframework.beans.factory.config.BeanExpressionResolver;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -48,6 +49,7 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
     private final ConfigurableListableBeanFactory beans;
     private final Set<Class<?>> withoutListeners = ConcurrentHashMap.newKeySet();
     private final List<Runnable> found = new ArrayList<>();
+    private final Map<String, ScheduledJob> jobs = new ConcurrentHashMap<>();
     private boolean complete;
 
     /** Creates a post-processor that registers listeners with the {@link CorrosionListeners} bean of the factory. */
@@ -126,6 +128,43 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
         }
         requireCallable(factory, listener, ScopedProxyUtils.getTargetBeanName(beanName));
         reportUnawaited(listener, type, method);
+        if (listener.isScheduled()) {
+            checkScheduling(factory, listener, method);
+            job(beanName, method).found(listener, scheduled -> register(scheduled, annotation));
+        } else {
+            register(listener, annotation);
+        }
+    }
+
+    /** Returns the job of a method, which is the same for all beans behind a scoped proxy. */
+    ScheduledJob job(String beanName, Method method) {
+        String bean =
+                ScopedProxyUtils.isScopedTarget(beanName) ? ScopedProxyUtils.getOriginalBeanName(beanName) : beanName;
+        return jobs.computeIfAbsent(
+                ListenerMethod.name(method.getDeclaringClass(), method) + " of bean " + bean,
+                name -> new ScheduledJob(beans, name));
+    }
+
+    private void checkScheduling(ConfigurableListableBeanFactory factory, ListenerMethod listener, Method method) {
+        if (!ScheduledJobPostProcessor.isScheduling(factory)) {
+            log.warn("@OncePerCluster method {} does not run on this instance: add @EnableScheduling", listener);
+        } else if (ScheduledJobPostProcessor.schedules(method) == 0) {
+            log.warn(
+                    "@OncePerCluster method {} does not run, since Spring ignores @Scheduled on a method that is overridden: repeat it",
+                    listener);
+        } else if (factory != beans) {
+            log.warn(
+                    "@OncePerCluster method {} runs on every instance: move its bean from the parent context to that of Corrosion",
+                    listener);
+        } else if (!ScheduledJobPostProcessor.isInstalled(beans)) {
+            throw new InvalidListenerException(
+                    listener.name(),
+                    "the class of its bean was not known in time: declare it as the return type of the @Bean method",
+                    null);
+        }
+    }
+
+    private void register(ListenerMethod listener, CorrosionListener annotation) {
         Runnable add = () -> beans.getBean(CorrosionListeners.class).add(listener, settings(listener, annotation));
         if (!keep(add)) {
             add.run();
@@ -193,7 +232,10 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
                 continue;
             }
             Object bean = factory.getBean(name);
-            if (factory != beans) {
+            // Post-processors do not see synthetic beans, such as the proxies of the refresh scope.
+            if (factory != beans
+                    || (factory.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
+                            && definition.isSynthetic())) {
                 inspect(factory, bean, name);
             }
         }
@@ -219,18 +261,10 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
 
     private ListenerSettings settings(ListenerMethod listener, CorrosionListener annotation) {
         String name = Objects.requireNonNull(beans.resolveEmbeddedValue(annotation.name()));
-        Statement query = listener.isScheduled() ? scheduled(listener, name) : query(listener, annotation);
+        Statement query =
+                listener.isScheduled() ? Statement.of(ScheduledRuns.QUERY, name) : query(listener, annotation);
         return new ListenerSettings(
                 query, name, annotation.delivery(), List.of(annotation.key()), annotation.concurrency());
-    }
-
-    private Statement scheduled(ListenerMethod listener, String name) {
-        try {
-            ScheduledRuns.of(listener.method(), text -> String.valueOf(beans.resolveEmbeddedValue(text)));
-            return Statement.of(ScheduledRuns.QUERY, name);
-        } catch (RuntimeException e) {
-            throw new InvalidListenerException(listener.name(), String.valueOf(e.getMessage()), e);
-        }
     }
 
     private Statement query(ListenerMethod listener, CorrosionListener annotation) {

@@ -185,6 +185,29 @@ public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
         return calls;
     }
 
+    /** Returns the name under which the cluster knows a shared listener; null while it is not running. */
+    synchronized @Nullable String storedName(ListenerMethod method) {
+        return started ? name(method) : null;
+    }
+
+    /** Returns whether a change of a shared listener waits or is being handled, on any instance. */
+    boolean isBusy(ListenerMethod method) {
+        String name = name(method);
+        return name != null && calls.waiting(name) > 0;
+    }
+
+    private synchronized @Nullable String name(ListenerMethod method) {
+        return listeners.stream()
+                .filter(listener -> listener.method().equals(method))
+                .map(listener -> listener.settings().name())
+                .findFirst()
+                .orElse(null);
+    }
+
+    CorrosionTemplate template() {
+        return template;
+    }
+
     private Corrosion corrosion() {
         return template.corrosion();
     }

@@ -5,6 +5,7 @@ import dev.corrosion.spring.Change;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
@@ -21,8 +22,16 @@ import reactor.core.publisher.Mono;
  * @param takesChanges whether the method receives single changes instead of the complete result
  * @param parameters number of parameters: one for the rows, and a {@link DeliveryContext}; none for a scheduled method
  * @param rowType type to which rows are mapped
+ * @param around what surrounds each call
  */
-record ListenerMethod(String name, Object bean, Method method, boolean takesChanges, int parameters, Class<?> rowType) {
+record ListenerMethod(
+        String name,
+        Object bean,
+        Method method,
+        boolean takesChanges,
+        int parameters,
+        Class<?> rowType,
+        UnaryOperator<Mono<Void>> around) {
 
     /**
      * Creates a listener method.
@@ -55,7 +64,8 @@ record ListenerMethod(String name, Object bean, Method method, boolean takesChan
                     ? declared
                     : AopUtils.selectInvocableMethod(declared, bean.getClass());
             ReflectionUtils.makeAccessible(invocable);
-            return new ListenerMethod(name, bean, invocable, parameter.isChange(), parameters, parameter.rowType());
+            return new ListenerMethod(
+                    name, bean, invocable, parameter.isChange(), parameters, parameter.rowType(), call -> call);
         } catch (IllegalStateException e) { // the message explains how to correct the proxy
             throw new InvalidListenerException(name, String.valueOf(e.getMessage()), e);
         }
@@ -88,6 +98,14 @@ record ListenerMethod(String name, Object bean, Method method, boolean takesChan
 
     /** Invokes the method and waits for the end of its work, also if that goes on after it has returned. Signals its failure. */
     Mono<Void> call(Object... arguments) {
+        return Mono.defer(() -> around.apply(invoke(arguments)));
+    }
+
+    ListenerMethod within(UnaryOperator<Mono<Void>> around) {
+        return new ListenerMethod(name, bean, method, takesChanges, parameters, rowType, around);
+    }
+
+    private Mono<Void> invoke(Object[] arguments) {
         return Mono.defer(() -> {
                     try {
                         return ListenerCall.begin(bean, method, arguments);

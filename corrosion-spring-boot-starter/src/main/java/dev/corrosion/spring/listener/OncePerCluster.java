@@ -20,7 +20,8 @@ import org.springframework.core.annotation.AliasFor;
  * <p>If that instance dies during a run, another one repeats it. Runs of a method never overlap. A run that throws is not
  * repeated, and is stored in the table {@code corrosion_failed_deliveries} until a later one succeeds.
  *
- * <p>Other callers of the method run it at once, wherever they are.
+ * <p>Other callers of the method run it at once, wherever they are. The method and its class may be final or private, and
+ * the annotation may be part of another one.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

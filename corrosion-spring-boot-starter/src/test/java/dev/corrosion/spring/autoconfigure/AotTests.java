@@ -8,10 +8,12 @@ import dev.corrosion.spring.Change;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.listener.CorrosionListener;
+import dev.corrosion.spring.listener.OncePerCluster;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullUnmarked;
@@ -32,6 +34,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.test.tools.CompileWithForkedClassLoader;
 import org.springframework.core.test.tools.TestCompiler;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** Tests ahead-of-time processing and the runtime hints for native images. */
 @NullUnmarked
@@ -46,6 +50,14 @@ class AotTests {
 
         final BlockingQueue<Change<Todo>> changes = new LinkedBlockingQueue<>();
 
+        final CompletableFuture<Boolean> hasRun = new CompletableFuture<>();
+
+        @Scheduled(initialDelay = 0)
+        @OncePerCluster("job")
+        void job() {
+            hasRun.complete(true);
+        }
+
         @CorrosionListener("SELECT id, title FROM todos")
         void onChange(Change<Todo> change) {
             changes.add(change);
@@ -53,6 +65,7 @@ class AotTests {
     }
 
     @Configuration(proxyBeanMethods = false)
+    @EnableScheduling
     @ImportAutoConfiguration({
         CorrosionAutoConfiguration.class,
         CorrosionDataSourceAutoConfiguration.class,
@@ -116,6 +129,10 @@ class AotTests {
                                 .poll(2, TimeUnit.MINUTES)
                                 .value())
                         .isEqualTo(new Todo("1", "a"));
+                context.getBean(Listener.class).hasRun.join();
+                assertThat(context.getBean(Corrosion.class)
+                                .query(Statement.of("SELECT 1 FROM corrosion_scheduled_runs WHERE run = 1")))
+                        .isNotEmpty();
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
