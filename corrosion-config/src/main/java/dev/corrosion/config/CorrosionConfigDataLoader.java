@@ -2,6 +2,7 @@ package dev.corrosion.config;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.config.ConfigTable.Entry;
+import dev.corrosion.spring.autoconfigure.BootVersionCheck;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -31,6 +32,9 @@ final class CorrosionConfigDataLoader implements ConfigDataLoader<ConfigImport> 
 
     @Override
     public ConfigData load(ConfigDataLoaderContext context, ConfigImport resource) {
+        if (!BootVersionCheck.isSupported()) {
+            return new ConfigData(List.of(resource.source)); // stays empty; the check ends the start if it is needed
+        }
         ConfigurableBootstrapContext bootstrap = context.getBootstrapContext();
         LoadedConfig loaded = loaded(bootstrap);
         resource.source.fillLater(binder -> read(resource, binder, loaded));

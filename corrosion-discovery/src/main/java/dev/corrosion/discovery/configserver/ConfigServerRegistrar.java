@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.configserver;
 
+import dev.corrosion.spring.autoconfigure.BootVersionCheck;
 import org.springframework.boot.bootstrap.BootstrapContextClosedEvent;
 import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;
 import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
@@ -22,7 +23,8 @@ final class ConfigServerRegistrar implements ApplicationListener<ApplicationStar
 
     @Override
     public void onApplicationEvent(ApplicationStartingEvent event) {
-        if (ClassUtils.isPresent(CLIENT, getClass().getClassLoader())) {
+        if (BootVersionCheck.isSupported()
+                && ClassUtils.isPresent(CLIENT, getClass().getClassLoader())) {
             Client.register(event.getBootstrapContext());
         }
     }

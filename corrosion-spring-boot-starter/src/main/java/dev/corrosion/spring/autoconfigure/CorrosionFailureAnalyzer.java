@@ -25,6 +25,13 @@ final class CorrosionFailureAnalyzer implements FailureAnalyzer {
     @Override
     public @Nullable FailureAnalysis analyze(Throwable failure) {
         List<Throwable> causes = causes(failure);
+        Throwable root = causes.get(causes.size() - 1);
+        if (root instanceof BootVersionCheck.Refusal refusal) {
+            return new FailureAnalysis(refusal.description, BootVersionCheck.ADVICE, refusal);
+        }
+        if (!BootVersionCheck.isSupported() && lacksLibrary(causes)) {
+            return new FailureAnalysis(BootVersionCheck.requirement() + ": " + root, BootVersionCheck.ADVICE, failure);
+        }
         Optional<UnusableSecretException> secret = causes.stream()
                 .filter(UnusableSecretException.class::isInstance)
                 .map(UnusableSecretException.class::cast)
@@ -60,6 +67,14 @@ final class CorrosionFailureAnalyzer implements FailureAnalyzer {
                                     + " that corrosion.cluster.host and corrosion.cluster.port can be bound."));
         }
         return found.map(what -> analysis(causes.get(causes.size() - 1), what)).orElse(null);
+    }
+
+    /** Returns whether a bean of Corrosion needs a class or method that does not exist. */
+    private static boolean lacksLibrary(List<Throwable> causes) {
+        return causes.stream().anyMatch(LinkageError.class::isInstance)
+                && causes.stream()
+                        .map(cause -> String.valueOf(cause.getMessage()))
+                        .anyMatch(text -> text.contains("dev.corrosion.") || text.contains("'corrosion"));
     }
 
     private static FailureAnalysis ofSecret(UnusableSecretException cause) {
