@@ -157,7 +157,7 @@ class ArchitectureTest {
             .that()
             .resideInAPackage("dev.corrosion.delivery")
             .and()
-            .haveNameMatching(".*\\.(DeliveryState|Backlog|Instances|Outbox|Assignment)(\\$.*)?")
+            .haveNameMatching(".*\\.(DeliveryState|Backlog|BacklogRow|Departures|Instances|Outbox|Assignment)(\\$.*)?")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.util.concurrent..", "reactor..", "org.slf4j..")

@@ -1,6 +1,5 @@
 package dev.corrosion.delivery;
 
-import dev.corrosion.SubscriptionEvent;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the rows of a result with their marks, which hold the state that was handled last. A row without an equal mark is
- * open, and so is a mark without a row. Has as many entries as the result has rows.
+ * open, and so is a mark without a row. So is a row with an {@link Arrival} or a {@link Request}, also after it has left the
+ * result.
  */
 final class Backlog {
 
@@ -29,60 +29,40 @@ final class Backlog {
 
     static final long NEVER = Long.MAX_VALUE;
 
-    private static final class Entry {
-        final String key;
-        long state = RowState.NONE;
-        long mark = RowState.NONE;
+    /** Time in which a row arrives that another instance has seen and stored. */
+    private static final long LAG_NANOS = Duration.ofSeconds(2).toNanos();
 
-        /** Latest row, even if it is deleted; null if this instance has never seen it. */
-        @Nullable ChangedRow row;
+    /**
+     * Circumstances in which changes are seen.
+     *
+     * @param keeps whether a row that leaves before its call is kept
+     * @param isLate whether a change may be one that was handled while this node was away
+     */
+    record Sight(long now, boolean keeps, Predicate<ChangedRow> isLate) {}
 
-        /** Row to which the mark belongs, while the entry is open. */
-        @Nullable ChangedRow handled;
-
-        /** Whether it has changed since it got a mark for another query, whose result may not show it. */
-        boolean isChanged;
-
-        /** Whether the database still has the mark for another query. */
-        boolean isStale;
-
-        int failures;
-
-        /** Time before which it is not begun; 0 for none. */
-        long notBefore;
-
-        /** Whether {@link #notBefore} only gives a row time to arrive. */
-        boolean isPatient;
-
-        boolean isRunning;
-        boolean isReady;
-
-        /** Time for which it is in {@link #delayed}. */
-        long delayedUntil;
-
-        Entry(String key) {
-            this.key = key;
-        }
-    }
-
-    private record Delayed(long until, long order, Entry entry) {}
+    private record Delayed(long until, long order, BacklogRow entry) {}
 
     private final int query;
-    private final Map<String, Entry> entries = new HashMap<>();
-    private final Set<Entry> open = new LinkedHashSet<>();
-    private final ArrayDeque<Entry> ready = new ArrayDeque<>();
+    private final Map<String, BacklogRow> entries = new HashMap<>();
+    private final Set<BacklogRow> open = new LinkedHashSet<>();
+    private final ArrayDeque<BacklogRow> ready = new ArrayDeque<>();
     private final PriorityQueue<Delayed> delayed =
             new PriorityQueue<>(Comparator.comparingLong(Delayed::until).thenComparingLong(Delayed::order));
     private final Comparisons comparisons = new Comparisons();
 
     /** Rows of this instance whose marks in the database are to be replaced by those for the present query. */
-    private final ArrayDeque<Entry> stale = new ArrayDeque<>();
+    private final ArrayDeque<BacklogRow> stale = new ArrayDeque<>();
 
     private Assignment assignment = Assignment.NOTHING;
 
     /** Marks in the database of rows for which this instance has another one to write. */
     private final Map<String, Long> late = new HashMap<>();
 
+    /** Rows that are begun when the database has what this instance knows of them. */
+    private final Set<BacklogRow> parked = new LinkedHashSet<>();
+
+    private final Departures departures;
+    private int requests;
     private boolean hasStale;
     private boolean rowsRead;
     private boolean marksRead;
@@ -91,6 +71,7 @@ final class Backlog {
     /** @param query number of the query */
     Backlog(int query) {
         this.query = query;
+        this.departures = new Departures(query, this::update);
     }
 
     /** Returns whether rows and marks are known. */
@@ -104,35 +85,124 @@ final class Backlog {
     }
 
     /** @param all whether these are all rows of the result */
-    void rows(boolean all, Map<String, ChangedRow> rows) {
+    void rows(boolean all, Map<String, ChangedRow> rows, Sight sight) {
         if (all) {
-            for (Entry entry : List.copyOf(entries.values())) {
+            for (BacklogRow entry : List.copyOf(entries.values())) {
                 ChangedRow last = entry.row;
                 if (entry.state != RowState.NONE && last != null && !rows.containsKey(entry.key)) {
-                    row(entry, new ChangedRow(last.row(), true, null, 0), true);
+                    row(entry, new ChangedRow(last.row(), true, null, 0), true, sight);
                 }
             }
         }
         boolean first = all && !rowsRead;
         rowsRead |= all;
-        rows.forEach((key, row) -> row(entry(key), row, !first));
+        rows.forEach((key, row) -> row(entry(key), row, !first, sight));
     }
 
-    private void row(Entry entry, ChangedRow row, boolean isNew) {
+    private void row(BacklogRow entry, ChangedRow row, boolean isNew, Sight sight) {
         long state = row.isDeleted() ? RowState.NONE : RowState.of(query, row.row());
         if (state != entry.state) {
             entry.isChanged |= isNew && isOfOtherQuery(entry.mark);
             if (entry.state == entry.mark) {
                 entry.handled = entry.row;
             }
-            entry.row = row;
-            entry.state = state;
             if (entry.isPatient) {
                 entry.isPatient = false;
                 entry.notBefore = 0;
             }
+            if (entry.state == RowState.NONE) {
+                entered(entry, row, state, sight);
+            } else if (entry.arrival != null && state == RowState.NONE) {
+                left(entry, entry.arrival, sight);
+            } else if (entry.arrival != null) {
+                entry.arrival.row = row;
+                entry.arrival.state = state;
+            }
+            entry.row = row;
+            entry.state = state;
         }
         update(entry);
+    }
+
+    private void entered(BacklogRow entry, ChangedRow row, long state, Sight sight) {
+        Arrival arrival = new Arrival(row, state, entry.row);
+        arrival.isLate = sight.isLate().test(row);
+        arrival.isOwn = !arrival.isLate && assignment.isMine(entry.key);
+        boolean isOwed = !isSettled(entry, arrival) && (sight.keeps() || !entry.isMarked());
+        entry.arrival = isOwed ? arrival : null;
+        if (sight.keeps() && (arrival.before != null || departures.storesAll)) {
+            departures.add(entry, arrival.isOwn, sight.now());
+        }
+    }
+
+    /** Returns whether the mark is that of a call for an arrival, and not that of an earlier time in the result. */
+    private boolean isSettled(BacklogRow entry, Arrival arrival) {
+        return entry.isMarked()
+                && (arrival.before == null
+                        || isOfOtherQuery(entry.mark)
+                        || (!arrival.isOwn && arrival.states().contains(entry.mark)));
+    }
+
+    private void left(BacklogRow entry, Arrival arrival, Sight sight) {
+        if (!sight.keeps() && !arrival.isQueued) {
+            entry.arrival = null;
+            return;
+        }
+        departures.add(entry, assignment.isMine(entry.key), sight.now());
+        if (arrival.isLate) {
+            bePatient(entry, sight.now() + PATIENCE_NANOS);
+        }
+    }
+
+    private static void bePatient(BacklogRow entry, long until) {
+        if (until > entry.notBefore) {
+            entry.notBefore = until;
+            entry.isPatient = true;
+        }
+    }
+
+    /** @param changed requests by key; null for those that are fulfilled or withdrawn */
+    void requests(boolean all, Map<String, @Nullable Request> changed, long now) {
+        if (all) {
+            List.copyOf(open).stream()
+                    .filter(entry -> entry.request != null && !changed.containsKey(entry.key))
+                    .forEach(entry -> request(entry, null));
+        }
+        changed.forEach((key, request) -> {
+            BacklogRow entry = entry(key);
+            if (request == null && entry.arrival != null && entry.arrival.isStored) {
+                entry.arrival = null;
+            } else if (request != null && !request.isArrival()) {
+                entry.notBefore = 0;
+                entry.failures = 0;
+            } else if (request != null && !all && entry.row == null) {
+                bePatient(entry, now + LAG_NANOS);
+            }
+            request(entry, request);
+        });
+    }
+
+    private void request(BacklogRow entry, @Nullable Request request) {
+        requests += (request == null ? 0 : 1) - (entry.request == null ? 0 : 1);
+        entry.request = request;
+        update(entry);
+    }
+
+    Departures departures() {
+        return departures;
+    }
+
+    /** Returns the number of further rows that may be stored to wait for a call. */
+    int room() {
+        return Departures.MAX_WAITING - requests;
+    }
+
+    /** Lets the rows be stored that wait in the result. */
+    void storeAll(long now) {
+        if (!departures.storesAll) {
+            departures.storesAll = true;
+            open.stream().limit(Departures.MAX_WAITING).forEach(entry -> departures.add(entry, true, now));
+        }
     }
 
     /**
@@ -143,7 +213,7 @@ final class Backlog {
     void marks(boolean all, Map<String, Long> marks, Predicate<String> unsaved, long now) {
         if (all) {
             marksRead = true;
-            for (Entry entry : List.copyOf(entries.values())) {
+            for (BacklogRow entry : List.copyOf(entries.values())) {
                 if (!marks.containsKey(entry.key) && !unsaved.test(entry.key)) {
                     mark(entry, RowState.NONE, 0);
                 }
@@ -153,7 +223,7 @@ final class Backlog {
             if (unsaved.test(key)) {
                 late.put(key, state);
             } else {
-                Entry entry = entry(key);
+                BacklogRow entry = entry(key);
                 entry.isStale = false;
                 // Of the marks that are read at the start, only those without a row may be ahead of the rows.
                 mark(entry, state, all && entry.state != RowState.NONE ? 0 : now + PATIENCE_NANOS);
@@ -169,34 +239,36 @@ final class Backlog {
         Map<String, Long> marks = new LinkedHashMap<>(late);
         late.clear();
         marks(false, marks, unsaved, now);
+        parked.forEach(this::enqueue);
+        parked.clear();
     }
 
-    private void mark(Entry entry, long mark, long notBefore) {
+    private void mark(BacklogRow entry, long mark, long notBefore) {
         if (mark != entry.mark) {
-            boolean wasOpen = isOpen(entry) && entry.mark != RowState.NONE;
+            boolean wasOpen = differs(entry) && entry.mark != RowState.NONE;
             entry.mark = mark;
             if (isOfOtherQuery(mark)) {
                 entry.isChanged |= wasOpen;
                 comparisons.want(RowState.query(mark), entry.key);
             }
-            if (notBefore > entry.notBefore) {
-                entry.notBefore = notBefore;
-                entry.isPatient = true;
-            }
+            bePatient(entry, notBefore);
+        }
+        if (entry.arrival != null && isSettled(entry, entry.arrival)) {
+            entry.arrival = null;
         }
         update(entry);
     }
 
     /** Changes a mark by a decision of this instance. */
-    void remark(String key, long mark) {
-        Entry entry = entry(key);
+    private void remark(String key, long mark) {
+        BacklogRow entry = entry(key);
         entry.notBefore = 0;
         entry.failures = 0;
         mark(entry, mark, 0);
     }
 
-    private Entry entry(String key) {
-        return entries.computeIfAbsent(key, Entry::new);
+    private BacklogRow entry(String key) {
+        return entries.computeIfAbsent(key, BacklogRow::new);
     }
 
     private boolean isOfOtherQuery(long mark) {
@@ -204,19 +276,23 @@ final class Backlog {
         return made != 0 && made != query;
     }
 
-    private boolean isOpen(Entry entry) {
+    private boolean isOpen(BacklogRow entry) {
+        return entry.isOwed() || differs(entry);
+    }
+
+    private boolean differs(BacklogRow entry) {
         boolean isLeftOut = entry.state == RowState.NONE && entry.mark == RowState.LEFT_OUT;
         return entry.state != entry.mark && !isLeftOut && !isOfOtherQuery(entry.mark);
     }
 
-    private void update(Entry entry) {
+    private void update(BacklogRow entry) {
         if (isOpen(entry)) {
             open.add(entry);
             enqueue(entry);
             return;
         }
         open.remove(entry);
-        if (!entry.isRunning) {
+        if (!entry.isRunning()) {
             entry.handled = null;
             entry.failures = 0;
             entry.notBefore = 0;
@@ -226,8 +302,8 @@ final class Backlog {
         }
     }
 
-    private void enqueue(Entry entry) {
-        if (entry.isRunning || entry.isReady || !assignment.isMine(entry.key)) {
+    private void enqueue(BacklogRow entry) {
+        if (entry.isRunning() || entry.isReady || !assignment.isMine(entry.key)) {
             return;
         }
         if (entry.notBefore == 0) {
@@ -257,7 +333,7 @@ final class Backlog {
         Map<String, Long> states = compared.states();
         Map<String, String> keys = compared.keys();
         for (String key : comparisons.end(compared.query())) {
-            Entry entry = entries.get(key);
+            BacklogRow entry = entries.get(key);
             if (entry == null || RowState.query(entry.mark) != compared.query()) {
                 continue;
             }
@@ -267,8 +343,8 @@ final class Backlog {
                 continue;
             }
             String next = keys.get(key);
-            Entry successor = next == null ? null : entries.get(next);
-            if (successor != null && successor.mark == RowState.NONE && !successor.isRunning) {
+            BacklogRow successor = next == null ? null : entries.get(next);
+            if (successor != null && successor.mark == RowState.NONE && !successor.isRunning()) {
                 successor.mark = entry.mark;
                 compared(successor, true, present);
             }
@@ -278,7 +354,7 @@ final class Backlog {
     }
 
     /** @param present present state of the row according to the other query; null for none */
-    private void compared(Entry entry, boolean isExecuted, @Nullable Long present) {
+    private void compared(BacklogRow entry, boolean isExecuted, @Nullable Long present) {
         boolean isHandled = !isExecuted || (present != null && present == entry.mark);
         if (entry.isChanged) {
             remark(entry.key, RowState.CHANGED);
@@ -306,7 +382,7 @@ final class Backlog {
     Map<String, Long> takeStale(int max) {
         Map<String, Long> marks = new LinkedHashMap<>();
         while (marks.size() < max && !stale.isEmpty()) {
-            Entry entry = stale.remove();
+            BacklogRow entry = stale.remove();
             if (entry.isStale && assignment.isMine(entry.key)) {
                 entry.isStale = false;
                 marks.put(entry.key, entry.mark);
@@ -322,7 +398,15 @@ final class Backlog {
         ready.clear();
         delayed.forEach(waiting -> waiting.entry().delayedUntil = 0);
         delayed.clear();
-        open.forEach(this::enqueue);
+        for (BacklogRow entry : List.copyOf(open)) {
+            Arrival arrival = entry.arrival;
+            if (arrival != null && !assignment.isMine(entry.key)) {
+                // The next owner cannot tell from the tables that a row has entered again: that must still be stored.
+                arrival.isOwn &= arrival.isQueued && entry.state == entry.mark;
+                entry.arrival = arrival.isStored ? null : arrival;
+            }
+            update(entry);
+        }
         if (hasStale) {
             findStale();
         }
@@ -334,10 +418,15 @@ final class Backlog {
         return first == null ? NEVER : first.until();
     }
 
-    /** Begins the next row of this instance. Of one row, only one state is handled at a time. */
-    @Nullable Work begin(long now) {
+    /**
+     * Begins the next row of this instance. Of one row, only one state is handled at a time.
+     *
+     * @param pending whether this instance has something to write about a row
+     */
+    @Nullable
+    Work begin(Predicate<String> pending, long now) {
         while (nextTime() <= now) {
-            Entry entry = delayed.remove().entry();
+            BacklogRow entry = delayed.remove().entry();
             entry.delayedUntil = 0;
             if (entry.notBefore <= now) {
                 entry.notBefore = 0;
@@ -346,34 +435,68 @@ final class Backlog {
             }
         }
         while (!ready.isEmpty()) {
-            Entry entry = ready.remove();
+            BacklogRow entry = ready.remove();
             entry.isReady = false;
-            if (isOpen(entry) && !entry.isRunning) {
+            if (isOpen(entry) && !entry.isRunning()) {
                 if (entry.notBefore > now) {
                     enqueue(entry);
                     continue;
                 }
-                entry.isRunning = true;
-                return new Work(
-                        entry.key, entry.state, type(entry), entry.row, entry.handled, entry.mark, entry.failures + 1);
+                Work work = entry.next(query);
+                if (work.cause().needsProof() && pending.test(entry.key)) {
+                    parked.add(entry);
+                    continue;
+                }
+                entry.work = work;
+                return work;
             }
         }
         return null;
     }
 
-    private static SubscriptionEvent.@Nullable Type type(Entry entry) {
-        if (entry.state == RowState.NONE) {
-            return entry.mark == RowState.OBSOLETE ? null : SubscriptionEvent.Type.DELETE;
+    private BacklogRow end(Work work) {
+        BacklogRow entry = entry(work.key());
+        entry.work = null;
+        return entry;
+    }
+
+    /** Ends work without a call, since the database has shown that its cause is settled. */
+    @SuppressWarnings("ReferenceEquality") // an equal request may have been made since
+    void needless(Work work) {
+        BacklogRow entry = end(work);
+        Work.Cause cause = work.cause();
+        if (cause.request() == null && entry.arrival == cause.arrival()) {
+            entry.arrival = null;
         }
-        return entry.mark == RowState.NONE || entry.mark == RowState.LEFT_OUT
-                ? SubscriptionEvent.Type.INSERT
-                : SubscriptionEvent.Type.UPDATE;
+        request(entry, entry.request == cause.request() ? null : entry.request);
+    }
+
+    /** Returns whether the table may have a request that this work fulfils. */
+    boolean fulfilsRequest(Work work) {
+        Arrival arrival = work.cause().arrival();
+        Request since = entry(work.key()).request;
+        return work.cause().request() != null
+                || (arrival != null
+                        && (arrival.isStored
+                                || (since != null
+                                        && since.isArrival()
+                                        && arrival.row.row().equals(since.row()))));
     }
 
     /** Ends work after which the row counts as handled in the state that it had. */
     void handled(Work work) {
-        Entry entry = entry(work.key());
-        entry.isRunning = false;
+        BacklogRow entry = end(work);
+        ChangedRow row = work.row();
+        if (work.state() != RowState.NONE && row != null) {
+            Arrival arrival = entry.arrival;
+            if (arrival != null
+                    && (arrival.before == null || arrival.equals(work.cause().arrival()))) {
+                entry.arrival = null;
+            }
+            if (entry.row == null) {
+                entry.row = new ChangedRow(row.row(), true, null, 0);
+            }
+        }
         entry.isStale = false;
         entry.failures = 0;
         entry.notBefore = 0;
@@ -384,8 +507,7 @@ final class Backlog {
 
     /** Ends work that failed and is repeated later. */
     void failed(Work work, long notBefore) {
-        Entry entry = entry(work.key());
-        entry.isRunning = false;
+        BacklogRow entry = end(work);
         entry.failures++;
         entry.notBefore = notBefore;
         entry.isPatient = false;

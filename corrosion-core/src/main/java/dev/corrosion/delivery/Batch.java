@@ -1,6 +1,7 @@
 package dev.corrosion.delivery;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.Row;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param marks states that have been handled, by key; {@link RowState#NONE} deletes the mark
  * @param failures rows that have been given up
- * @param retried keys of given-up rows that are delivered again
+ * @param retried keys of requests that are fulfilled
+ * @param stored arrivals that become requests
+ * @param receipts deletions that have been handled
+ * @param suspends whether stored arrivals are listed as failed, since an instance serves that would delete them without a call
  * @param instance row of this instance; null if it does not change
  * @param forgotten nodes whose rows are deleted
  */
@@ -18,9 +22,21 @@ record Batch(
         Map<String, Long> marks,
         List<Failure> failures,
         List<String> retried,
+        List<Stored> stored,
+        List<Work> receipts,
+        boolean suspends,
         @Nullable Instance instance,
         List<ActorId> forgotten) {
 
     /** Row that has been given up. */
     record Failure(Work work, String error) {}
+
+    /**
+     * {@link Arrival} to store.
+     *
+     * @param states states of which a mark or a receipt makes it needless, unless it is this instance's own
+     * @param reason text of {@link Request}
+     * @param waits false if it is listed as failed
+     */
+    record Stored(String key, Row row, List<Long> states, boolean isOwn, String reason, boolean waits) {}
 }

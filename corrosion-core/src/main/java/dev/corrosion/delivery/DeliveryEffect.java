@@ -48,6 +48,9 @@ sealed interface DeliveryEffect {
     /** Tell the operator that such a call has returned. */
     record Returned(Work work, Duration duration) implements DeliveryEffect {}
 
+    /** Tell the operator that this instance keeps no further rows that leave the result, since it cannot store them. */
+    record Overflow() implements DeliveryEffect {}
+
     /** This instance has left: its node may be closed. */
     record Stopped() implements DeliveryEffect {}
 }

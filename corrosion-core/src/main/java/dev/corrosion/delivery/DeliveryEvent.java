@@ -31,11 +31,11 @@ sealed interface DeliveryEvent {
     record OtherInstances(boolean all, Map<ActorId, @Nullable Instance> instances) implements DeliveryEvent {}
 
     /**
-     * Somebody wants rows to be delivered again that have been given up.
+     * Rows of the table of failures ask for calls.
      *
-     * @param marks marks to begin with, by key; null for requests that have been fulfilled
+     * @param requests requests by key; null for those that have been fulfilled
      */
-    record Retries(boolean all, Map<String, @Nullable Long> marks) implements DeliveryEvent {}
+    record Retries(boolean all, Map<String, @Nullable Request> requests) implements DeliveryEvent {}
 
     /**
      * Members of the cluster.
@@ -65,7 +65,7 @@ sealed interface DeliveryEvent {
      * A call has ended.
      *
      * @param error description of the failure; null if the row has been handled
-     * @param isMarked whether the database already had a mark for this state, so that nothing was called
+     * @param isMarked whether the database showed that no call was needed
      */
     record Called(String key, @Nullable String error, boolean isMarked) implements DeliveryEvent {}
 

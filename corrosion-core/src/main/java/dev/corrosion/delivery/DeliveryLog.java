@@ -57,6 +57,12 @@ final class DeliveryLog {
             report(call);
         } else if (effect instanceof DeliveryEffect.Returned call) {
             report(call);
+        } else if (effect instanceof DeliveryEffect.Overflow) {
+            log.error(
+                    "Listener {} cannot store {} rows that have left its result before their call. Further ones are lost unless"
+                            + " another instance sees them: free the disk",
+                    listener,
+                    Departures.MAX_UNSTORED);
         }
     }
 
@@ -83,8 +89,8 @@ final class DeliveryLog {
 
     private void report(DeliveryEffect.Outdated outdated) {
         log.info(
-                "Listener {} handles nothing here, since {} was started later with another query or other parameters: the"
-                        + " instances with the latest query handle all rows",
+                "Listener {} handles nothing here, since {} was started later with another query, other parameters or an"
+                        + " earlier version of Corrosion: the instances with the latest query handle all rows",
                 listener,
                 name(outdated.node()));
     }

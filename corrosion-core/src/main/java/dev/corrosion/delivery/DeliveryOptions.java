@@ -15,6 +15,8 @@ import java.util.List;
  * @param firstRetry delay after the first failure, which doubles with each further one
  * @param lastRetry maximum delay
  * @param joinTimeout how long to wait for the data of other nodes before the first delivery; zero if there are none
+ * @param group application to which the name belongs; empty if it has no name
+ * @param kind what is delivered
  */
 public record DeliveryOptions(
         String name,
@@ -24,7 +26,19 @@ public record DeliveryOptions(
         int maxAttempts,
         Duration firstRetry,
         Duration lastRetry,
-        Duration joinTimeout) {
+        Duration joinTimeout,
+        String group,
+        Kind kind) {
+
+    /** What a listener delivers. */
+    public enum Kind {
+        /** Changes, beginning with the rows that the result has at the first deployment. */
+        ALL_ROWS,
+        /** Changes after the first deployment. */
+        NEW_ROWS,
+        /** Requests in {@code corrosion_scheduled_runs}. The query ends with the condition for the task, its only parameter. */
+        RUNS
+    }
 
     private static final int MAX_DOUBLINGS = 30;
 
@@ -33,6 +47,19 @@ public record DeliveryOptions(
         if (name.isBlank() || key.isEmpty() || concurrency < 1 || maxAttempts < 1) {
             throw new IllegalArgumentException("a listener needs a name, a key, and at least one call and one attempt");
         }
+    }
+
+    /** Creates options for all rows, in an application without a name. */
+    public DeliveryOptions(
+            String name,
+            Statement query,
+            List<String> key,
+            int concurrency,
+            int maxAttempts,
+            Duration firstRetry,
+            Duration lastRetry,
+            Duration joinTimeout) {
+        this(name, query, key, concurrency, maxAttempts, firstRetry, lastRetry, joinTimeout, "", Kind.ALL_ROWS);
     }
 
     /** Returns the delay after this number of consecutive failures. */

@@ -4,9 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.SubscriptionEvent;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -18,15 +16,22 @@ final class DeliveryState {
     /** Maximum number of marks for another query that are replaced in a transaction. */
     private static final int MAX_COPIED = 1000;
 
+    /** Time in which a node fetches what it has missed from a member that it has found. */
+    private static final long CATCH_UP_NANOS = Duration.ofSeconds(30).toNanos();
+
     private final DeliveryOptions options;
     private final Instances instances;
     private final Backlog backlog;
     private final Outbox outbox = new Outbox();
     private final Calls calls = new Calls();
+    private final ActorId self;
+    private final boolean writesReceipts;
 
-    /** Marks with which rows are delivered again that had been given up. */
-    private final Map<String, Long> retries = new HashMap<>();
+    /** Time until which changes of other nodes may be old ones. */
+    private long lateUntil;
 
+    private boolean cannotWrite;
+    private boolean isOverflowing;
     private Assignment assignment = Assignment.NOTHING;
     private boolean isBehind;
     private boolean isStopping;
@@ -37,7 +42,9 @@ final class DeliveryState {
     DeliveryState(DeliveryOptions options, ActorId self, Instance own) {
         this.options = options;
         this.instances = new Instances(self, own);
-        this.backlog = new Backlog(own.query());
+        this.backlog = new Backlog(RowState.query(own.query()));
+        this.self = self;
+        this.writesReceipts = own.keeps();
     }
 
     List<DeliveryEffect> on(DeliveryEvent event, long now) {
@@ -46,7 +53,7 @@ final class DeliveryState {
             return effects;
         }
         if (event instanceof DeliveryEvent.Rows rows) {
-            backlog.rows(rows.all(), rows.rows());
+            backlog.rows(rows.all(), rows.rows(), sight(now, effects));
         } else if (event instanceof DeliveryEvent.Marks marks) {
             marks.marks().keySet().forEach(outbox::forget);
             backlog.marks(marks.all(), marks.marks(), outbox::isUnsaved, now);
@@ -55,8 +62,11 @@ final class DeliveryState {
                     .changed(others.all(), others.instances())
                     .forEach(awaited -> effects.add(new DeliveryEffect.Await(awaited)));
         } else if (event instanceof DeliveryEvent.Retries wanted) {
-            wanted(wanted);
+            backlog.requests(wanted.all(), wanted.requests(), now);
         } else if (event instanceof DeliveryEvent.Members members) {
+            if (instances.bringsHistory(members.members())) {
+                lateUntil = now + CATCH_UP_NANOS;
+            }
             if (instances.members(members.members()) && !isBehind) {
                 isBehind = true;
                 effects.add(new DeliveryEffect.AwaitSync());
@@ -72,7 +82,7 @@ final class DeliveryState {
         } else if (event instanceof DeliveryEvent.Written written) {
             written(written.version(), now);
         } else if (event instanceof DeliveryEvent.TimerFired) {
-            wakesAt = Backlog.NEVER;
+            wakesAt = now < wakesAt ? wakesAt : Backlog.NEVER; // a replaced timer must not start a second series
         } else if (event instanceof DeliveryEvent.Stop) {
             isStopping = true;
         }
@@ -80,22 +90,23 @@ final class DeliveryState {
         return effects;
     }
 
-    private void wanted(DeliveryEvent.Retries wanted) {
-        if (wanted.all()) {
-            retries.clear();
+    private Backlog.Sight sight(long now, List<DeliveryEffect> effects) {
+        boolean isFull = cannotWrite && backlog.departures().size() >= Departures.MAX_UNSTORED;
+        if (isFull && !isOverflowing) {
+            effects.add(new DeliveryEffect.Overflow());
         }
-        wanted.marks().forEach((key, mark) -> {
-            if (mark == null) {
-                retries.remove(key);
-            } else {
-                retries.put(key, mark);
-            }
-        });
+        isOverflowing = isFull;
+        boolean keeps = !isFull && instances.keeps(now) && !(isStopping && instances.isReleased(now));
+        return new Backlog.Sight(now, keeps, row -> now < lateUntil && !self.equals(row.author()));
     }
 
     private void called(DeliveryEvent.Called called, long now, List<DeliveryEffect> effects) {
         Work work = calls.end(called.key(), now, effects);
         if (work == null) {
+            return;
+        }
+        if (called.isMarked() && work.cause().needsProof()) {
+            backlog.needless(work);
             return;
         }
         String error = called.error();
@@ -108,12 +119,19 @@ final class DeliveryState {
         }
         if (!called.isMarked()) {
             outbox.mark(work.key(), work.state());
+            if (writesReceipts && work.type() == SubscriptionEvent.Type.DELETE) {
+                outbox.receipt(work);
+            }
+        }
+        if (backlog.fulfilsRequest(work)) {
+            outbox.fulfilled(work.key());
         }
         backlog.handled(work);
     }
 
     private void written(long version, long now) {
-        if (version < 0) {
+        cannotWrite = version < 0;
+        if (cannotWrite) {
             outbox.notWritten(now);
             instances.notPublished();
         } else {
@@ -133,13 +151,13 @@ final class DeliveryState {
             if (assignment.active() && !isBehind) {
                 backlog.takeOtherQueries().forEach(query -> effects.add(new DeliveryEffect.Compare(query)));
                 if (!backlog.isComparing()) {
-                    retry();
                     begin(now, effects);
                 }
                 if (outbox.hasRoom()) {
                     outbox.copy(backlog.takeStale(MAX_COPIED));
                 }
             }
+            store(now);
             write(now, effects);
             report(now, effects);
         }
@@ -160,17 +178,14 @@ final class DeliveryState {
         }
     }
 
-    private void retry() {
-        List<String> mine = retries.keySet().stream()
-                .filter(key -> assignment.isMine(key) && !calls.isRunning(key))
-                .toList();
-        for (String key : mine) {
-            Long mark = retries.remove(key);
-            if (mark != null) {
-                outbox.retry(key);
-                outbox.mark(key, mark);
-                backlog.remark(key, mark);
-            }
+    private void store(long now) {
+        if (isStopping && writesReceipts && instances.isLast(now)) {
+            backlog.storeAll(now);
+        }
+        if (outbox.canStore()) {
+            backlog.departures()
+                    .take(assignment, backlog.room(), outbox::isPending, isStopping, now)
+                    .forEach(outbox::store);
         }
     }
 
@@ -178,7 +193,7 @@ final class DeliveryState {
         int concurrency = options.concurrency();
         while (calls.size() < concurrency
                 && outbox.size() + calls.size() < outbox.maxUnsaved(concurrency, backlog.size())) {
-            Work work = backlog.begin(now);
+            Work work = backlog.begin(outbox::isPending, now);
             if (work == null) {
                 return;
             }
@@ -204,12 +219,14 @@ final class DeliveryState {
             return;
         }
         List<ActorId> forgotten = instance == null ? List.of() : instances.forgotten(now);
-        effects.add(new DeliveryEffect.Write(outbox.write(instance, forgotten, instances.size(now), now)));
+        boolean suspends = instances.yieldsToEarlierVersion(isStopping, now);
+        effects.add(new DeliveryEffect.Write(outbox.write(instance, forgotten, instances.size(now), suspends, now)));
     }
 
     private void wake(long now, List<DeliveryEffect> effects) {
         long next = Math.min(instances.nextTime(now), later(outbox.nextTime(), now));
         next = Math.min(next, later(calls.nextTime(), now));
+        next = Math.min(next, later(backlog.departures().nextTime(), now));
         if (assignment.active() && !isBehind && calls.size() < options.concurrency()) {
             next = Math.min(next, later(backlog.nextTime(), now));
         }
@@ -227,10 +244,5 @@ final class DeliveryState {
     /** Returns the number of rows that wait for any instance; 0 until it is known what has been handled. */
     int backlog() {
         return backlog.isRead() ? backlog.size() : 0;
-    }
-
-    /** Returns the mark with which a given-up row is delivered again as the same kind of change. */
-    static long retryMark(SubscriptionEvent.Type type) {
-        return type == SubscriptionEvent.Type.INSERT ? RowState.NONE : RowState.CHANGED;
     }
 }

@@ -3,11 +3,10 @@ package dev.corrosion.delivery;
 import dev.corrosion.ActorId;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.SubscriptionEvent;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Tables in which the instances of listeners remember what has been handled, and find each other. */
@@ -63,15 +62,20 @@ public final class DeliveryTables {
     /** Table with the rows that were given up. */
     public static final String FAILED = "corrosion_failed_deliveries";
 
-    /** Columns of a row that are kept when it is given up; SQLite limits the arguments of a function. */
-    private static final int MAX_COLUMNS = 50;
+    /** Condition for the rows of {@link #FAILED} that have not failed, but are stored until their call. */
+    public static final String WAITING = "(retry <> 0 AND coalesce(error, '') GLOB '" + Request.WAITING + "*')";
+
+    private static final String REPLACE = "content = excluded.content, error = excluded.error,"
+            + " attempts = excluded.attempts, failed_at = excluded.failed_at, retry = excluded.retry";
 
     private static final int MAX_ERROR = 1000;
 
     private final String listener;
+    private final Receipts receipts;
 
-    DeliveryTables(String listener) {
+    DeliveryTables(String listener, int query) {
         this.listener = listener;
+        this.receipts = new Receipts(listener, query);
     }
 
     Statement marks() {
@@ -91,7 +95,38 @@ public final class DeliveryTables {
 
     Statement retries() {
         return Statement.of(
-                "SELECT row_key, change FROM corrosion_failed_deliveries WHERE listener = ? AND retry <> 0", listener);
+                "SELECT row_key, change, content, error, failed_at FROM " + FAILED
+                        + " WHERE listener = ? AND retry <> 0",
+                listener);
+    }
+
+    /** Returns a query for {@code handled}, and for {@code asked}: whether the request of this work is still there. */
+    Statement proof(Work work, long millis) {
+        List<Long> unless = work.cause().unless();
+        String handled = unless.isEmpty() ? "0" : receipts.exist(unless, millis);
+        return aboutRequest("SELECT " + handled + " AS handled, count(*) AS asked FROM " + FAILED, work);
+    }
+
+    /** Returns a statement that deletes the request of this work. */
+    Statement withdraw(Work work) {
+        return aboutRequest("DELETE FROM " + FAILED, work);
+    }
+
+    /** Returns a statement that lists the request of this work as failed. */
+    Statement refuse(Work work, String reason) {
+        return aboutRequest("UPDATE " + FAILED + " SET retry = 0, error = ?5", work, reason);
+    }
+
+    private Statement aboutRequest(String sql, Work work, String... more) {
+        Request request = work.cause().request();
+        List<@Nullable Object> values = new ArrayList<>();
+        Collections.addAll(values, listener, work.key());
+        values.add(request == null ? null : request.content());
+        values.add(request == null ? null : request.error());
+        Collections.addAll(values, more);
+        return Statement.of(
+                sql + " WHERE listener = ?1 AND row_key = ?2 AND retry <> 0 AND content IS ?3 AND error IS ?4",
+                values.toArray());
     }
 
     /**
@@ -149,14 +184,22 @@ public final class DeliveryTables {
         return Statement.of("DELETE FROM " + FAILED + " WHERE listener = ?", listener);
     }
 
-    /** @param time time of the failures, as ISO text */
-    List<Statement> statements(Batch batch, ActorId self, String time) {
+    List<Statement> statements(Batch batch, ActorId self, long millis) {
         List<Statement> statements = new ArrayList<>();
+        batch.stored().forEach(row -> statements.add(store(row, millis)));
+        statements.addAll(receipts.add(batch.receipts(), millis));
         batch.marks().forEach((key, state) -> statements.add(state == RowState.NONE ? unmark(key) : mark(key, state)));
         batch.retried()
                 .forEach(key -> statements.add(Statement.of(
-                        "DELETE FROM corrosion_failed_deliveries WHERE listener = ? AND row_key = ?", listener, key)));
-        batch.failures().forEach(failure -> statements.add(failure(failure, time)));
+                        "DELETE FROM " + FAILED
+                                + " WHERE listener = ? AND row_key = ? AND (retry <> 0 OR attempts = 0)",
+                        listener,
+                        key)));
+        batch.failures().forEach(failure -> statements.add(failure(failure, millis)));
+        if (batch.suspends()) {
+            statements.add(
+                    Statement.of("UPDATE " + FAILED + " SET retry = 0 WHERE listener = ? AND " + WAITING, listener));
+        }
         batch.forgotten().forEach(node -> statements.add(leave(node)));
         Instance instance = batch.instance();
         if (instance != null) {
@@ -182,7 +225,7 @@ public final class DeliveryTables {
         return Statement.of("DELETE FROM corrosion_deliveries WHERE listener = ? AND row_key = ?", listener, key);
     }
 
-    private Statement mark(String key, long state) {
+    Statement mark(String key, long state) {
         return Statement.of(
                 "INSERT INTO corrosion_deliveries VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET state = excluded.state",
                 listener,
@@ -190,37 +233,40 @@ public final class DeliveryTables {
                 state);
     }
 
-    private Statement failure(Batch.Failure failure, String time) {
-        Work work = failure.work();
-        List<@Nullable Object> values = new ArrayList<>();
-        values.add(listener);
-        values.add(work.key());
-        values.add(String.valueOf(work.type()));
-        ChangedRow row = work.row();
-        int columns =
-                row == null ? 0 : Math.min(MAX_COLUMNS, row.row().columns().size());
-        for (int i = 0; row != null && i < columns; i++) {
-            Object value = row.row().get(i);
-            values.add(row.row().columns().get(i));
-            values.add(value instanceof byte[] ? KeyText.encode(List.of(value)) : value); // JSON has no BLOBs
-        }
-        String error = failure.error();
-        values.add(error.length() > MAX_ERROR ? error.substring(0, MAX_ERROR) : error);
-        values.add(work.attempt());
-        values.add(time);
-        String content = String.join(", ", Collections.nCopies(columns, "?, ?"));
+    /** Only the owner of a row replaces what waits, or what was given up with the same content. */
+    private Statement store(Batch.Stored row, long millis) {
         return Statement.of(
-                "INSERT INTO corrosion_failed_deliveries VALUES (?, ?, ?, json_object(" + content + "), ?, ?, ?, 0)"
-                        + " ON CONFLICT DO UPDATE SET change = excluded.change, content = excluded.content,"
-                        + " error = excluded.error, attempts = excluded.attempts, failed_at = excluded.failed_at,"
-                        + " retry = 0",
-                values.toArray());
+                "INSERT INTO " + FAILED + " SELECT ?1, ?2, 'INSERT', ?3, iif(handled, ?4, ?5), 0, ?6, ?7"
+                        + " FROM (SELECT " + receipts.exist(row.states(), millis)
+                        + " AS handled) WHERE ?8 OR NOT handled"
+                        + " ON CONFLICT DO UPDATE SET change = 'INSERT', " + REPLACE
+                        + " WHERE ?8 OR (retry = 0 AND content IS NOT excluded.content)",
+                listener,
+                row.key(),
+                RowJson.encode(row.row()),
+                Request.AGAIN,
+                row.reason(),
+                Instant.ofEpochMilli(millis).toString(),
+                row.waits(),
+                row.isOwn());
     }
 
-    /** Returns the mark with which a row is delivered again that somebody wants to be retried, by its key. */
-    static Map.Entry<String, Long> retry(Row row) {
-        SubscriptionEvent.Type type =
-                "INSERT".equals(row.get("change")) ? SubscriptionEvent.Type.INSERT : SubscriptionEvent.Type.UPDATE;
-        return Map.entry(String.valueOf(row.get("row_key")), DeliveryState.retryMark(type));
+    /** An INSERT that is listed stays one: its retry is followed by the later changes of the row. */
+    private Statement failure(Batch.Failure failure, long millis) {
+        Work work = failure.work();
+        ChangedRow row = work.row();
+        String error = failure.error();
+        return Statement.of(
+                "INSERT INTO " + FAILED + " VALUES (?, ?, ?, ?, ?, ?, ?, 0)"
+                        + " ON CONFLICT DO UPDATE SET change = iif(change = 'INSERT', change, excluded.change), "
+                        + REPLACE
+                        + " WHERE change <> 'INSERT' OR excluded.change <> 'DELETE'",
+                listener,
+                work.key(),
+                String.valueOf(work.type()),
+                row == null ? "{}" : RowJson.encode(row.row()),
+                error.length() > MAX_ERROR ? error.substring(0, MAX_ERROR) : error,
+                work.attempt(),
+                Instant.ofEpochMilli(millis).toString());
     }
 }

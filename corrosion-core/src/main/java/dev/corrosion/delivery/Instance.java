@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What an instance of a listener tells the others, as a row of {@link DeliveryTables#INSTANCES}.
+ * What an instance of a listener tells the others, as a row of {@code corrosion_listeners}.
  *
  * @param run identity of this run of the listener
  * @param started time at which its node was opened, which tells whether the row is of the node's present run
@@ -26,6 +26,12 @@ record Instance(
         Set<String> busy,
         boolean leaving,
         List<Long> versions) {
+
+    /**
+     * Bit in {@code query} of instances that keep rows that have left, and write receipts. To instances of earlier versions it is
+     * another query, so the two kinds never serve at the same time: nobody could tell what those have handled.
+     */
+    static final int KEEPS = 1 << 24;
 
     Instance {
         accepted = Set.copyOf(accepted);
@@ -62,6 +68,10 @@ record Instance(
 
     String versionsText() {
         return versions.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    }
+
+    boolean keeps() {
+        return (query & KEEPS) != 0;
     }
 
     /** Returns whether it has left for good: others have nothing to wait for. */

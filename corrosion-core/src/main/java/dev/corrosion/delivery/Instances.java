@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -227,8 +228,52 @@ final class Instances {
                 : Assignment.NOTHING;
     }
 
+    /** Returns whether rows are handled with the query of this instance, and only by instances that write receipts. */
+    boolean keeps(long now) {
+        Map<ActorId, Instance> live = live(now);
+        return own.keeps()
+                && live.getOrDefault(latest(live), own).query() == own.query()
+                && live.values().stream()
+                        .allMatch(other -> other.keeps() || other.leaving() || hasYielded(other, live));
+    }
+
+    private boolean hasYielded(Instance earlier, Map<ActorId, Instance> live) {
+        return earlier.accepted().contains(own.run())
+                || live.values().stream()
+                        .anyMatch(other -> other.keeps()
+                                && other.started() > earlier.started()
+                                && earlier.accepted().contains(other.run()));
+    }
+
+    /** Returns whether instances of an earlier version serve, or will when this one has stopped. */
+    boolean yieldsToEarlierVersion(boolean isStopping, long now) {
+        return own.keeps()
+                && live(now).values().stream()
+                        .filter(other -> !other.leaving() && (isStopping || other.started() > own.started()))
+                        .max(Comparator.comparingLong(Instance::started))
+                        .filter(latest -> !latest.keeps())
+                        .isPresent();
+    }
+
+    /** Returns whether no other instance stays. */
+    boolean isLast(long now) {
+        return live(now).values().stream().allMatch(Instance::leaving);
+    }
+
+    /** Returns whether one of these members has been running out of this node's reach, so that old changes may follow. */
+    boolean bringsHistory(List<Member> next) {
+        return membersRead
+                && next.stream().filter(Member::isPresent).anyMatch(member -> {
+                    Member earlier = members.get(member.id());
+                    return earlier == null
+                            ? member.startedAt().toEpochMilli() < own.started()
+                            : !earlier.isPresent() && earlier.startedAt().equals(member.startedAt());
+                });
+    }
+
     /** Returns what the operator should know about other instances now, or null. */
-    @Nullable DeliveryEffect report(long now) {
+    @Nullable
+    DeliveryEffect report(long now) {
         return waiting.report(now);
     }
 
@@ -275,7 +320,8 @@ final class Instances {
      * @param leaving whether it begins nothing any more
      * @param versions its latest transactions
      */
-    @Nullable Instance toPublish(Set<String> busy, boolean leaving, List<Long> versions, long now) {
+    @Nullable
+    Instance toPublish(Set<String> busy, boolean leaving, List<Long> versions, long now) {
         Set<String> accepted = new TreeSet<>();
         Set<String> gone = new HashSet<>();
         live(now).values().forEach(other -> (other.hasLeft() ? gone : accepted).add(other.run()));

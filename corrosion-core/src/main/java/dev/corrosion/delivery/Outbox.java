@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -48,7 +49,10 @@ final class Outbox {
     /** Marks that say the same as those in the database, which were made for another query. */
     private final Map<String, Long> copies = new LinkedHashMap<>();
 
-    private final Map<String, Batch.Failure> failures = new LinkedHashMap<>();
+    private final List<Batch.Failure> failures = new ArrayList<>();
+    private final Map<String, Batch.Stored> stored = new LinkedHashMap<>();
+    private final Set<String> storing = new HashSet<>();
+    private final Map<String, Work> receipts = new LinkedHashMap<>();
     private final Set<String> retried = new LinkedHashSet<>();
     private final Deque<Written> versions = new ArrayDeque<>();
     private @Nullable Batch sent;
@@ -84,13 +88,33 @@ final class Outbox {
         copies.remove(key);
     }
 
+    /** Keeps one failure for each row and kind of change, however long nothing can be written. */
     void fail(Batch.Failure failure) {
-        failures.put(failure.work().key(), failure);
-        retried.remove(failure.work().key());
+        Work work = failure.work();
+        failures.removeIf(
+                other -> other.work().key().equals(work.key()) && other.work().type() == work.type());
+        failures.add(failure);
     }
 
-    void retry(String key) {
+    void fulfilled(String key) {
         retried.add(key);
+    }
+
+    void store(Batch.Stored row) {
+        stored.put(row.key(), row);
+    }
+
+    boolean canStore() {
+        return stored.isEmpty() && storing.isEmpty();
+    }
+
+    void receipt(Work deletion) {
+        receipts.put(deletion.key(), deletion);
+    }
+
+    /** Returns whether anything about this row is not in the database yet. */
+    boolean isPending(String key) {
+        return isUnsaved(key) || stored.containsKey(key) || storing.contains(key) || retried.contains(key);
     }
 
     /** Returns whether a mark of this row is not in the database yet. */
@@ -101,12 +125,7 @@ final class Outbox {
 
     /** Returns the number of handled rows without a mark in the database. */
     int size() {
-        return handled() + sentMarks;
-    }
-
-    /** Returns the number of marks to write that are not those of rows to deliver again. */
-    private int handled() {
-        return marks.size() - retried.size();
+        return marks.size() + sentMarks;
     }
 
     /**
@@ -130,7 +149,7 @@ final class Outbox {
     }
 
     private boolean isIdle() {
-        return marks.isEmpty() && copies.isEmpty() && failures.isEmpty() && retried.isEmpty();
+        return marks.isEmpty() && copies.isEmpty() && failures.isEmpty() && retried.isEmpty() && stored.isEmpty();
     }
 
     /** Returns the time from which the next transaction may be written, or {@link Backlog#NEVER} if there is nothing. */
@@ -139,16 +158,26 @@ final class Outbox {
     }
 
     /** @param instances number of instances */
-    Batch write(@Nullable Instance instance, List<ActorId> forgotten, int instances, long now) {
-        sentMarks = handled();
+    Batch write(@Nullable Instance instance, List<ActorId> forgotten, int instances, boolean suspends, long now) {
+        sentMarks = marks.size();
         Map<String, Long> all = new LinkedHashMap<>(marks);
         all.putAll(copies);
-        Batch batch =
-                new Batch(all, List.copyOf(failures.values()), List.copyOf(retried), instance, List.copyOf(forgotten));
+        Batch batch = new Batch(
+                all,
+                List.copyOf(failures),
+                List.copyOf(retried),
+                List.copyOf(stored.values()),
+                List.copyOf(receipts.values()),
+                suspends,
+                instance,
+                List.copyOf(forgotten));
         marks.clear();
         copies.clear();
         failures.clear();
         retried.clear();
+        storing.addAll(stored.keySet());
+        stored.clear();
+        receipts.clear();
         sent = batch;
         retryAt = 0;
         recent = recent * Math.max(0, 1 - (now - writtenAt) / SECOND_NANOS) + sentMarks;
@@ -162,6 +191,7 @@ final class Outbox {
     void written(long version, long now) {
         sent = null;
         sentMarks = 0;
+        storing.clear();
         if (version > 0) {
             versions.add(new Written(version, now));
         }
@@ -178,8 +208,13 @@ final class Outbox {
         retryAt = now + RETRY_NANOS;
         if (failed != null) {
             failed.marks().forEach(marks::putIfAbsent);
-            failed.failures()
-                    .forEach(failure -> failures.putIfAbsent(failure.work().key(), failure));
+            List<Batch.Failure> since = List.copyOf(failures);
+            failures.clear();
+            failures.addAll(failed.failures());
+            since.forEach(this::fail);
+            failed.stored().forEach(this::store);
+            storing.clear();
+            failed.receipts().forEach(deletion -> receipts.putIfAbsent(deletion.key(), deletion));
             retried.addAll(failed.retried());
         }
     }

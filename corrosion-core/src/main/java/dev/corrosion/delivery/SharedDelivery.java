@@ -6,9 +6,9 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +35,8 @@ public final class SharedDelivery {
 
     private static final Duration COMPARISON_PAUSE = Duration.ofSeconds(1);
 
+    private static final int MAX_UNMARKED = 4 * Outbox.MAX_UNSAVED;
+
     private final DeliveryNode node;
     private final DeliveryOptions options;
     private final DeliveryHandler handler;
@@ -45,6 +47,10 @@ public final class SharedDelivery {
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final List<Disposable> subscriptions = new CopyOnWriteArrayList<>();
     private final List<String> columns;
+
+    /** Keys of the latest marks that this instance has deleted, unlike somebody with SQL on its node. */
+    private final Set<String> unmarked = new LinkedHashSet<>();
+
     private @Nullable DeliveryState state;
     private boolean isStopping;
     private volatile boolean isClosed;
@@ -55,8 +61,8 @@ public final class SharedDelivery {
         this.options = options;
         this.columns = List.copyOf(columns);
         this.handler = handler;
-        this.tables = new DeliveryTables(options.name());
         this.query = RowState.query(options.query(), options.key(), columns);
+        this.tables = new DeliveryTables(options.name(), query);
         this.log = new DeliveryLog(options.name());
         this.sync = new SyncWait(node, options.joinTimeout(), log);
     }
@@ -96,8 +102,9 @@ public final class SharedDelivery {
             return;
         }
         String run = Long.toString(node.random() & Long.MAX_VALUE, Character.MAX_RADIX);
+        int served = options.kind() == DeliveryOptions.Kind.RUNS ? query : query | Instance.KEEPS;
         state = new DeliveryState(
-                options, node.id(), new Instance(run, started, query, Set.of(), Set.of(), false, List.of()));
+                options, node.id(), new Instance(run, started, served, Set.of(), Set.of(), false, List.of()));
         subscriptions.add(node.members().subscribe(this::changed));
         follow(tables.instances(), row -> row(row, "node"), this::instances);
         follow(tables.marks(), row -> row(row, "row_key"), this::marks);
@@ -148,7 +155,8 @@ public final class SharedDelivery {
         Map<String, Long> marks = new LinkedHashMap<>();
         rows.forEach((key, row) -> {
             // Marks of this instance are known already, and may be older than what it has handled since.
-            if (row.isDeleted() || !node.id().equals(row.author())) {
+            boolean isEcho = !row.isDeleted() || unmarked.contains(key);
+            if (!isEcho || !node.id().equals(row.author())) {
                 marks.put(key, row.isDeleted() ? RowState.NONE : row.row().getLong("state"));
             }
         });
@@ -158,10 +166,9 @@ public final class SharedDelivery {
     }
 
     private void retries(boolean all, Map<String, ChangedRow> rows) {
-        Map<String, @Nullable Long> marks = new LinkedHashMap<>();
-        rows.forEach((key, row) -> marks.put(
-                key, row.isDeleted() ? null : DeliveryTables.retry(row.row()).getValue()));
-        handle(new DeliveryEvent.Retries(all, marks));
+        Map<String, @Nullable Request> requests = new LinkedHashMap<>();
+        rows.forEach((key, row) -> requests.put(key, row.isDeleted() ? null : Request.of(row.row(), columns)));
+        handle(new DeliveryEvent.Retries(all, requests));
     }
 
     private void handle(DeliveryEvent event) {
@@ -199,13 +206,36 @@ public final class SharedDelivery {
 
     private void call(DeliveryEffect.Call call) {
         Work work = call.work();
-        CompletionStage<Boolean> marked = call.isChecked()
-                ? node.query(tables.mark(work.key())).thenApply(rows -> state(rows) == work.state())
-                : CompletableFuture.completedFuture(false);
-        marked.thenCompose(isMarked -> isMarked
+        isNeedless(call)
+                .thenCompose(isMarked -> isMarked
                         ? CompletableFuture.completedFuture(true)
                         : handler.handle(delivery(work)).thenApply(done -> false))
                 .whenComplete((isMarked, failure) -> node.execute(() -> called(work, isMarked, failure)));
+    }
+
+    /** Asks the database, which is ahead of the subscriptions. Ends a request that gets no call. */
+    private CompletionStage<Boolean> isNeedless(DeliveryEffect.Call call) {
+        Work work = call.work();
+        Work.Cause cause = work.cause();
+        if (!cause.needsProof()) {
+            return call.isChecked()
+                    ? node.query(tables.mark(work.key())).thenApply(rows -> state(rows) == work.state())
+                    : CompletableFuture.completedFuture(false);
+        }
+        return node.query(tables.proof(work, node.millis())).thenCompose(rows -> {
+            boolean isHandled = rows.get(0).getBoolean("handled");
+            boolean isAsked = rows.get(0).getBoolean("asked");
+            if (cause.request() == null || !isAsked) {
+                return CompletableFuture.completedFuture(isHandled || cause.request() != null);
+            }
+            if (isHandled) {
+                return node.write(List.of(tables.withdraw(work))).thenApply(done -> true);
+            }
+            String obstacle = cause.obstacle();
+            return obstacle == null
+                    ? CompletableFuture.completedFuture(false)
+                    : node.write(List.of(tables.refuse(work, obstacle))).thenApply(done -> true);
+        });
     }
 
     private static long state(List<Row> marks) {
@@ -255,8 +285,12 @@ public final class SharedDelivery {
     }
 
     private void write(Batch batch) {
-        List<Statement> statements = tables.statements(
-                batch, node.id(), Instant.ofEpochMilli(node.millis()).toString());
+        batch.marks().forEach((key, mark) -> {
+            if (mark == RowState.NONE && unmarked.add(key) && unmarked.size() > MAX_UNMARKED) {
+                unmarked.remove(unmarked.iterator().next());
+            }
+        });
+        List<Statement> statements = tables.statements(batch, node.id(), node.millis());
         node.write(statements).whenComplete((result, failure) -> node.execute(() -> written(result, failure)));
     }
 

@@ -1,6 +1,7 @@
 package dev.corrosion.delivery;
 
 import dev.corrosion.SubscriptionEvent;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,4 +20,27 @@ record Work(
         @Nullable ChangedRow row,
         @Nullable ChangedRow old,
         long previous,
-        int attempt) {}
+        int attempt,
+        Cause cause) {
+
+    /**
+     * What a call settles besides the difference between a row and its mark.
+     *
+     * @param arrival for the state machine only
+     * @param unless states of which a mark or a receipt makes the call needless
+     * @param obstacle why the request cannot be delivered
+     */
+    record Cause(
+            @Nullable Arrival arrival,
+            @Nullable Request request,
+            List<Long> unless,
+            @Nullable String obstacle) {
+
+        static final Cause CHANGE = new Cause(null, null, List.of(), null);
+
+        /** Returns whether the database decides if there is a call. */
+        boolean needsProof() {
+            return request != null || !unless.isEmpty();
+        }
+    }
+}

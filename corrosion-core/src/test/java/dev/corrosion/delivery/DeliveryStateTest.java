@@ -199,11 +199,13 @@ class DeliveryStateTest {
         assertThat(givenUp.marks()).isEqualTo(Map.of("a", stateOf("a", 1)));
 
         send(new DeliveryEvent.Written(2));
-        send(new DeliveryEvent.Retries(false, Map.of("a", DeliveryState.retryMark(SubscriptionEvent.Type.INSERT))));
+        send(new DeliveryEvent.Retries(false, Map.of("a", new Request("INSERT", null, null, null))));
 
         assertThat(calls).hasSize(4);
         assertThat(calls.get(3).type()).isEqualTo(SubscriptionEvent.Type.INSERT);
         passes(Duration.ofSeconds(1));
+        assertThat(lastWrite().retried()).isEmpty();
+        succeed("a");
         assertThat(lastWrite().retried()).containsExactly("a");
     }
 

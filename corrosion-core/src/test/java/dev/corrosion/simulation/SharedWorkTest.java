@@ -131,6 +131,61 @@ class SharedWorkTest {
         assertThat(work.repeated()).isZero();
     }
 
+    /** From now on most orders leave the result before their call has succeeded. */
+    private void letOrdersPass() {
+        work.changes = 0;
+        work.passing = 0.8;
+        work.maxCallMillis = 900;
+        work.failing = 0.05;
+    }
+
+    @Test
+    void rollingRestartDeliversOrdersThatHaveLeftOnce() {
+        start(1, Bug.NONE);
+        letOrdersPass();
+        restartAll();
+        finish();
+
+        assertThat(work.lost()).isEmpty();
+        assertThat(work.repeated()).isZero();
+    }
+
+    /** Each order leaves before the others have its mark, which many of them never see. */
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("passingSeeds")
+    void ordersThatTheirCallsTakeOutAreNotRepeated(long seed) {
+        start(seed, Bug.NONE);
+        work.changes = 0;
+        work.closes = true;
+        work.passing = 0.3;
+        restartAll();
+        finish();
+
+        assertThat(work.lost()).isEmpty();
+        assertThat(work.repeated()).isZero();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("passingSeeds")
+    void crashesLoseNoOrderThatHasLeft(long seed) {
+        start(seed, Bug.NONE);
+        letOrdersPass();
+        crashSome(5);
+        work.stopWriting();
+        world.machines.forEach(machine -> machine.crash(1));
+        finish();
+
+        System.out.println("10 crashes with orders that leave: " + work);
+        assertThat(work.lost()).isEmpty();
+        assertThat(work.repeated()).isLessThanOrEqualTo(10 * 2);
+    }
+
+    static LongStream passingSeeds() {
+        return LongStream.rangeClosed(1, Long.getLong("passing.seeds", 1));
+    }
+
     /** Its rows wait, but not those of instances that it cannot accept. */
     @Tag("long")
     @ParameterizedTest
@@ -174,6 +229,7 @@ class SharedWorkTest {
     @ValueSource(longs = {1, 2, 3, 4})
     void partitionLosesNothing(long seed) {
         start(seed, Bug.NONE);
+        work.passing = seed % 2 == 0 ? 0.5 : 0;
         for (Machine one : world.machines.subList(0, 2)) {
             for (Machine other : world.machines.subList(2, MACHINES)) {
                 world.links.change(one.address, other.address, Link::broken);

@@ -1,0 +1,140 @@
+package dev.corrosion.delivery;
+
+import dev.corrosion.Row;
+import dev.corrosion.SubscriptionEvent;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What {@link Backlog} knows of one key, and which call follows from it. */
+final class BacklogRow {
+
+    final String key;
+    long state = RowState.NONE;
+    long mark = RowState.NONE;
+
+    /** Latest row, even if it is deleted; null if this instance has never seen it. */
+    @Nullable
+    ChangedRow row;
+
+    /** Row to which the mark belongs, while the entry is open. */
+    @Nullable
+    ChangedRow handled;
+
+    /** Whether it has changed since it got a mark for another query, whose result may not show it. */
+    boolean isChanged;
+
+    /** Whether the database still has the mark for another query. */
+    boolean isStale;
+
+    int failures;
+
+    /** Time before which it is not begun; 0 for none. */
+    long notBefore;
+
+    /** Whether {@link #notBefore} only gives a row time to arrive. */
+    boolean isPatient;
+
+    boolean isReady;
+
+    /** Time for which it is in the queue of delayed rows. */
+    long delayedUntil;
+
+    @Nullable
+    Arrival arrival;
+
+    @Nullable
+    Request request;
+
+    /** What was begun, while it is running. */
+    @Nullable
+    Work work;
+
+    BacklogRow(String key) {
+        this.key = key;
+    }
+
+    boolean isRunning() {
+        return work != null;
+    }
+
+    /** Returns whether the listener has been told that the row exists. */
+    boolean isMarked() {
+        return mark != RowState.NONE && mark != RowState.LEFT_OUT && mark != RowState.OBSOLETE;
+    }
+
+    /** Returns whether a call is owed that state and mark need not show. */
+    boolean isOwed() {
+        return arrival != null || request != null;
+    }
+
+    /** Returns the next call. */
+    Work next(int query) {
+        Arrival owed = arrival;
+        if (owed != null && owed.before != null && isMarked()) {
+            return new Work(
+                    key,
+                    RowState.NONE,
+                    SubscriptionEvent.Type.DELETE,
+                    owed.before,
+                    null,
+                    mark,
+                    failures + 1,
+                    Work.Cause.CHANGE);
+        }
+        if (request != null) {
+            return requested(request, query);
+        }
+        if (owed != null) {
+            List<Long> unless = owed.isOwn || state != RowState.NONE ? List.of() : owed.states();
+            return work(owed.state, SubscriptionEvent.Type.INSERT, owed.row, new Work.Cause(owed, null, unless, null));
+        }
+        if (state == RowState.NONE) {
+            return work(
+                    state, mark == RowState.OBSOLETE ? null : SubscriptionEvent.Type.DELETE, row, Work.Cause.CHANGE);
+        }
+        boolean isNew = mark == RowState.NONE || mark == RowState.LEFT_OUT;
+        return work(
+                state, isNew ? SubscriptionEvent.Type.INSERT : SubscriptionEvent.Type.UPDATE, row, Work.Cause.CHANGE);
+    }
+
+    private Work requested(Request asked, int query) {
+        Row content = asked.row();
+        long stored = content == null ? RowState.CHANGED : RowState.of(query, content);
+        List<Long> unless = asked.isUnsure() ? List.of(stored) : List.of();
+        Arrival owed = arrival;
+        if (owed != null) {
+            return work(owed.state, SubscriptionEvent.Type.INSERT, owed.row, new Work.Cause(owed, asked, unless, null));
+        }
+        boolean isPresent = state != RowState.NONE;
+        if (asked.isUnsure()
+                && isMarked()
+                && (isPresent || (row != null && row.row().equals(content)))) {
+            unless = List.of(stored, mark); // it was inserted in another state
+        }
+        Work.Cause cause = new Work.Cause(null, asked, unless, isPresent ? null : asked.obstacle(query));
+        SubscriptionEvent.Type type =
+                asked.change().equals("INSERT") ? SubscriptionEvent.Type.INSERT : SubscriptionEvent.Type.UPDATE;
+        if (isPresent) {
+            return work(state, type, row, cause);
+        }
+        if (content == null || asked.change().equals("DELETE")) {
+            ChangedRow deleted = content == null ? row : new ChangedRow(content, true, null, 0);
+            return new Work(
+                    key, RowState.NONE, SubscriptionEvent.Type.DELETE, deleted, null, stored, failures + 1, cause);
+        }
+        return work(stored, type, new ChangedRow(content, false, null, 0), cause);
+    }
+
+    private Work work(
+            long next, SubscriptionEvent.@Nullable Type type, @Nullable ChangedRow content, Work.Cause cause) {
+        return new Work(
+                key,
+                next,
+                type,
+                content,
+                type == SubscriptionEvent.Type.INSERT ? null : handled,
+                mark,
+                failures + 1,
+                cause);
+    }
+}

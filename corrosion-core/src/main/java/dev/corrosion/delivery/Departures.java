@@ -1,0 +1,111 @@
+package dev.corrosion.delivery;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Arrivals that the result does not show any more, until they are stored. Most of them are handled before that: the owner of a
+ * row waits a moment for its call, and the other instances wait for the owner.
+ */
+final class Departures {
+
+    /** Maximum number of stored rows that wait for a call, since all instances hold them. Further ones are listed as failed. */
+    static final int MAX_WAITING = 10_000;
+
+    /** Maximum number of rows that an instance holds while it cannot write. */
+    static final int MAX_UNSTORED = 100_000;
+
+    private static final int MAX_BATCH = 500;
+    private static final long OWNER_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long WITNESS_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private record Due(long at, long order, BacklogRow entry, Arrival arrival) {}
+
+    private final PriorityQueue<Due> queue =
+            new PriorityQueue<>(Comparator.comparingLong(Due::at).thenComparingLong(Due::order));
+    private final int query;
+    private final Consumer<BacklogRow> changed;
+    private long order;
+
+    /** Whether rows that are still in the result are stored, too, since no instance will see them leave. */
+    boolean storesAll;
+
+    /** @param changed told of each row whose arrival is removed */
+    Departures(int query, Consumer<BacklogRow> changed) {
+        this.query = query;
+        this.changed = changed;
+    }
+
+    void add(BacklogRow entry, boolean isMine, long now) {
+        Arrival arrival = entry.arrival;
+        if (arrival != null && !arrival.isQueued && !arrival.isStored) {
+            arrival.isQueued = true;
+            long delay = arrival.isLate ? Backlog.PATIENCE_NANOS : isMine ? OWNER_NANOS : WITNESS_NANOS;
+            queue.add(new Due(now + delay, order++, entry, arrival));
+        }
+    }
+
+    int size() {
+        return queue.size();
+    }
+
+    long nextTime() {
+        Due first = queue.peek();
+        return first == null ? Backlog.NEVER : first.at();
+    }
+
+    /**
+     * Returns the next rows to store.
+     *
+     * @param room number of further rows that may wait for a call
+     * @param pending whether this instance has something to write about a row
+     */
+    List<Batch.Stored> take(Assignment assignment, int room, Predicate<String> pending, boolean isStopping, long now) {
+        List<Batch.Stored> taken = new ArrayList<>();
+        List<BacklogRow> later = new ArrayList<>();
+        while (taken.size() < MAX_BATCH && !queue.isEmpty() && (isStopping || nextTime() <= now)) {
+            Due due = queue.remove();
+            BacklogRow entry = due.entry();
+            Arrival arrival = due.arrival();
+            arrival.isQueued = false;
+            if (!arrival.equals(entry.arrival)) {
+                continue;
+            }
+            Request request = entry.request;
+            boolean isListed = request != null && arrival.row.row().equals(request.row());
+            boolean isMine = assignment.isMine(entry.key);
+            boolean isShown = entry.state != RowState.NONE && !entry.isMarked();
+            boolean waits = taken.size() < room || entry.isRunning();
+            if (pending.test(entry.key)
+                    || settlesAnother(entry.work, arrival)
+                    || (request != null && !isListed && !arrival.isOwn && !isStopping)) {
+                later.add(entry); // the table has one place for each key
+            } else if (!isShown || (storesAll && waits)) {
+                if (!isListed || arrival.isOwn) {
+                    String reason = isShown ? Request.STOPPED + query : Request.LEFT;
+                    taken.add(new Batch.Stored(
+                            entry.key, arrival.row.row(), arrival.states(), arrival.isOwn, reason, waits));
+                }
+                arrival.isStored = true;
+                if (!isMine || !waits) {
+                    entry.arrival = null;
+                    changed.accept(entry);
+                }
+            }
+        }
+        later.forEach(entry -> add(entry, assignment.isMine(entry.key), now));
+        return taken;
+    }
+
+    private static boolean settlesAnother(@Nullable Work work, Arrival arrival) {
+        return work != null
+                && !work.cause().equals(Work.Cause.CHANGE)
+                && !arrival.equals(work.cause().arrival());
+    }
+}

@@ -1,0 +1,84 @@
+package dev.corrosion.delivery;
+
+import dev.corrosion.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * Proof that a row was handled before its mark was deleted. An instance may see a row enter and leave and never see its mark, since
+ * replication and subscriptions skip what has been overwritten.
+ *
+ * <p>Receipts are rows of {@code corrosion_deliveries} under the name {@code <listener> left <day>}, which no instance holds in
+ * memory and earlier versions ignore. They count on the day after, too, and then later ones displace them.
+ */
+final class Receipts {
+
+    private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
+
+    /** Old receipts that each new one displaces. */
+    private static final int DISPLACED = 20;
+
+    private final String prefix;
+    private final int query;
+
+    Receipts(String listener, int query) {
+        this.prefix = listener + " left ";
+        this.query = query;
+    }
+
+    /** Returns statements that add receipts for the states that were handled last, and those in which the rows left. */
+    List<Statement> add(List<Work> deletions, long millis) {
+        long day = millis / DAY_MILLIS;
+        List<Statement> statements = new ArrayList<>();
+        for (Work work : deletions) {
+            statements.add(add(day, work.key(), work.previous()));
+            ChangedRow row = work.row();
+            long last = row == null ? work.previous() : RowState.of(query, row.row());
+            if (last != work.previous()) {
+                statements.add(add(day, work.key(), last));
+            }
+        }
+        if (!deletions.isEmpty()) {
+            statements.add(Statement.of(
+                    "DELETE FROM corrosion_deliveries WHERE (listener, row_key) IN (SELECT listener, row_key"
+                            + " FROM corrosion_deliveries WHERE listener > ? AND listener < ? LIMIT ?)",
+                    prefix,
+                    prefix + (day - 1),
+                    DISPLACED * deletions.size()));
+        }
+        return statements;
+    }
+
+    private Statement add(long day, String key, long state) {
+        return Statement.of(
+                "INSERT INTO corrosion_deliveries VALUES (?, ?, ?) ON CONFLICT DO NOTHING",
+                prefix + day,
+                key + ", " + Long.toUnsignedString(state, Character.MAX_RADIX),
+                state);
+    }
+
+    /**
+     * Returns the condition that the row {@code ?2} of the listener {@code ?1} has a mark or a receipt for one of these states, or
+     * one for another query, whose states cannot be compared.
+     */
+    String exist(List<Long> states, long millis) {
+        long day = millis / DAY_MILLIS;
+        return String.format(
+                Locale.ROOT,
+                """
+                EXISTS (SELECT 1 FROM (
+                    SELECT state FROM corrosion_deliveries WHERE listener = ?1 AND row_key = ?2
+                    UNION ALL SELECT state FROM corrosion_deliveries
+                    WHERE listener IN (?1 || ' left %d', ?1 || ' left %d', ?1 || ' left %d')
+                        AND row_key > ?2 || ', ' AND row_key < ?2 || ',!')
+                WHERE state IN (%s) OR state & 0xffffff <> %d)""",
+                day - 1,
+                day,
+                day + 1,
+                states.stream().map(String::valueOf).collect(Collectors.joining(", ")),
+                query);
+    }
+}

@@ -1,0 +1,64 @@
+package dev.corrosion.delivery;
+
+import dev.corrosion.Row;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Row of {@link DeliveryTables#FAILED} that asks for a call: somebody wants a retry, or an instance has stored an {@link Arrival}.
+ * The text in {@code error} tells which, so these texts must stay as they are.
+ *
+ * @param change kind of the change; empty if it was inserted by hand
+ * @param content the row as JSON
+ * @param row that row; null if there is none, or if it lacks a column of the present query
+ */
+record Request(
+        String change,
+        @Nullable String content,
+        @Nullable String error,
+        @Nullable Row row) {
+
+    static final String WAITING = "Not delivered yet";
+
+    /** Needless if there is a mark or a receipt for its state. */
+    static final String LEFT = WAITING + ": it has left the result";
+
+    /** Like {@link #LEFT}, with the number of the query. Another query may leave the row out on purpose. */
+    static final String STOPPED = WAITING + ": the last instance stopped, with query ";
+
+    /** The mark or the receipt for its state is that of an earlier time in the result. */
+    static final String AGAIN = WAITING + ": it has entered the result again";
+
+    static Request of(Row stored, List<String> columns) {
+        String content = stored.getString("content");
+        return new Request(
+                String.valueOf(stored.get("change")),
+                content,
+                stored.getString("error"),
+                content == null ? null : RowJson.decode(content, columns));
+    }
+
+    /** Returns whether an instance has stored it. */
+    boolean isArrival() {
+        return error != null && error.startsWith(WAITING);
+    }
+
+    /** Returns whether its call may have happened without the knowledge of the instance that stored it. */
+    boolean isUnsure() {
+        return isArrival() && !AGAIN.equals(error);
+    }
+
+    /** Returns why it cannot be delivered while its row is not in the result, or null if it can. */
+    @Nullable
+    String obstacle(int query) {
+        if (row == null && content != null && !content.equals("{}")) {
+            return "It has left the result, and its content lacks a column of the present query: add the column with"
+                    + " json_set and set retry = 1, or forget it";
+        }
+        if (error != null && error.startsWith(STOPPED) && !error.equals(STOPPED + query)) {
+            return "It waited under an earlier query, and is not in the result of the present one: set retry = 1 to deliver"
+                    + " it nevertheless, or forget it";
+        }
+        return null;
+    }
+}
