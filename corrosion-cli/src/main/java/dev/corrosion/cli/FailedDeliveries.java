@@ -16,6 +16,9 @@ final class FailedDeliveries {
     /** Shells remove the quotes of a key such as {@code '42'}, so it is also found without them. */
     private static final String WHERE = " WHERE listener = ?1 AND (?2 IS NULL OR row_key IN (?2, quote(?2)))";
 
+    /** Rows that have not failed, and only wait for their call, must be named. */
+    private static final String FAILED = " AND (?2 IS NOT NULL OR NOT " + DeliveryTables.WAITING + ")";
+
     private FailedDeliveries() {}
 
     /** {@code corrosion listeners failed}. */
@@ -73,7 +76,8 @@ final class FailedDeliveries {
         @Override
         int run(CorrosionClient client) {
             requireListener(client, name);
-            long rows = client.write(Statement.of(sql() + WHERE, name, key)).rowsAffected();
+            long rows = client.write(Statement.of(sql() + WHERE + FAILED, name, key))
+                    .rowsAffected();
             if (rows == 0 && key != null) {
                 throw new CorrosionException("listener " + name + " has no failed change with the key " + key
                         + "; 'corrosion listeners failed' shows the keys");

@@ -62,7 +62,6 @@ final class Backlog {
     private final Set<BacklogRow> parked = new LinkedHashSet<>();
 
     private final Departures departures;
-    private int requests;
     private boolean hasStale;
     private boolean rowsRead;
     private boolean marksRead;
@@ -183,18 +182,12 @@ final class Backlog {
     }
 
     private void request(BacklogRow entry, @Nullable Request request) {
-        requests += (request == null ? 0 : 1) - (entry.request == null ? 0 : 1);
         entry.request = request;
         update(entry);
     }
 
     Departures departures() {
         return departures;
-    }
-
-    /** Returns the number of further rows that may be stored to wait for a call. */
-    int room() {
-        return Departures.MAX_WAITING - requests;
     }
 
     /** Lets the rows be stored that wait in the result. */
@@ -247,6 +240,9 @@ final class Backlog {
         if (mark != entry.mark) {
             boolean wasOpen = differs(entry) && entry.mark != RowState.NONE;
             entry.mark = mark;
+            if (entry.arrival != null) {
+                entry.arrival.isOwn &= assignment.isMine(entry.key);
+            }
             if (isOfOtherQuery(mark)) {
                 entry.isChanged |= wasOpen;
                 comparisons.want(RowState.query(mark), entry.key);
@@ -286,6 +282,7 @@ final class Backlog {
     }
 
     private void update(BacklogRow entry) {
+        departures.count(entry);
         if (isOpen(entry)) {
             open.add(entry);
             enqueue(entry);
@@ -402,7 +399,7 @@ final class Backlog {
             Arrival arrival = entry.arrival;
             if (arrival != null && !assignment.isMine(entry.key)) {
                 // The next owner cannot tell from the tables that a row has entered again: that must still be stored.
-                arrival.isOwn &= arrival.isQueued && entry.state == entry.mark;
+                arrival.isOwn &= arrival.isQueued && entry.isMarked();
                 entry.arrival = arrival.isStored ? null : arrival;
             }
             update(entry);

@@ -190,6 +190,43 @@ final class DeliveryLog {
         }
     }
 
+    /** @param rows number of rows in the result at the first deployment */
+    void first(int rows) {
+        if (rows > 0) {
+            log.warn(
+                    "Listener {} runs for the first time in this cluster, and delivers the {} rows that its query already has."
+                            + " To skip existing rows, give a new listener startFrom = NOW",
+                    listener,
+                    rows);
+        }
+    }
+
+    void skipped(int rows) {
+        log.info(
+                "Listener {} runs for the first time in this cluster, and skips the {} rows that its query already has",
+                listener,
+                rows);
+    }
+
+    /** Reports the name of a listener whose plain name another application has. */
+    void named(Names names, String stored) {
+        if (stored.equals(listener)) {
+            log.warn(
+                    "Listener {} shares its work with application {} while instances run it that do not tell their application:"
+                            + " update Corrosion on them, and set spring.application.name",
+                    listener,
+                    names.holder());
+        } else {
+            log.info(
+                    "Listener {} is called {} in the cluster, since application {} has one of that name. To share the work with"
+                            + " it, set group = \"{}\"",
+                    listener,
+                    stored,
+                    names.holder(),
+                    names.holder());
+        }
+    }
+
     void synced() {
         log.info("Listener {} begins: it has the data of another node", listener);
     }

@@ -184,7 +184,7 @@ final class DeliveryState {
         }
         if (outbox.canStore()) {
             backlog.departures()
-                    .take(assignment, backlog.room(), outbox::isPending, isStopping, now)
+                    .take(assignment, outbox::isPending, isStopping, now)
                     .forEach(outbox::store);
         }
     }

@@ -3,8 +3,10 @@ package dev.corrosion.delivery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ final class Departures {
 
     private final PriorityQueue<Due> queue =
             new PriorityQueue<>(Comparator.comparingLong(Due::at).thenComparingLong(Due::order));
+    private final Set<BacklogRow> waiting = new HashSet<>();
     private final int query;
     private final Consumer<BacklogRow> changed;
     private long order;
@@ -51,6 +54,15 @@ final class Departures {
         }
     }
 
+    /** Notes whether a row is stored and waits for its call. */
+    void count(BacklogRow entry) {
+        if (entry.request != null || (entry.arrival != null && entry.arrival.isStored)) {
+            waiting.add(entry);
+        } else {
+            waiting.remove(entry);
+        }
+    }
+
     int size() {
         return queue.size();
     }
@@ -63,10 +75,9 @@ final class Departures {
     /**
      * Returns the next rows to store.
      *
-     * @param room number of further rows that may wait for a call
      * @param pending whether this instance has something to write about a row
      */
-    List<Batch.Stored> take(Assignment assignment, int room, Predicate<String> pending, boolean isStopping, long now) {
+    List<Batch.Stored> take(Assignment assignment, Predicate<String> pending, boolean isStopping, long now) {
         List<Batch.Stored> taken = new ArrayList<>();
         List<BacklogRow> later = new ArrayList<>();
         while (taken.size() < MAX_BATCH && !queue.isEmpty() && (isStopping || nextTime() <= now)) {
@@ -81,18 +92,20 @@ final class Departures {
             boolean isListed = request != null && arrival.row.row().equals(request.row());
             boolean isMine = assignment.isMine(entry.key);
             boolean isShown = entry.state != RowState.NONE && !entry.isMarked();
-            boolean waits = taken.size() < room || entry.isRunning();
+            boolean waits = waiting.size() < MAX_WAITING || entry.isRunning();
             if (pending.test(entry.key)
                     || settlesAnother(entry.work, arrival)
                     || (request != null && !isListed && !arrival.isOwn && !isStopping)) {
                 later.add(entry); // the table has one place for each key
             } else if (!isShown || (storesAll && waits)) {
                 if (!isListed || arrival.isOwn) {
-                    String reason = isShown ? Request.STOPPED + query : Request.LEFT;
+                    boolean isAgain = arrival.isOwn && entry.isMarked();
+                    String reason = isShown ? Request.STOPPED + query : isAgain ? Request.AGAIN : Request.LEFT;
                     taken.add(new Batch.Stored(
                             entry.key, arrival.row.row(), arrival.states(), arrival.isOwn, reason, waits));
                 }
                 arrival.isStored = true;
+                count(entry);
                 if (!isMine || !waits) {
                     entry.arrival = null;
                     changed.accept(entry);

@@ -2,16 +2,19 @@ package dev.corrosion.delivery;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -44,6 +47,8 @@ public final class SharedDelivery {
     private final int query;
     private final DeliveryLog log;
     private final SyncWait sync;
+    private final FirstDeployment first;
+    private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final List<Disposable> subscriptions = new CopyOnWriteArrayList<>();
     private final List<String> columns;
@@ -65,6 +70,7 @@ public final class SharedDelivery {
         this.tables = new DeliveryTables(options.name(), query);
         this.log = new DeliveryLog(options.name());
         this.sync = new SyncWait(node, options.joinTimeout(), log);
+        this.first = new FirstDeployment(node, options, log, this::skip);
     }
 
     /**
@@ -84,24 +90,35 @@ public final class SharedDelivery {
             return;
         }
         node.status()
-                .thenCombine(
-                        node.write(List.of(tables.addQuery(query, options.query(), columns, options.key()))),
-                        (status, written) -> status)
-                .whenComplete((status, failure) -> node.execute(() -> {
+                .thenCompose(status -> first.prepare(status).thenCompose(isReady -> register(isReady, status)))
+                .whenComplete((started, failure) -> node.execute(() -> {
                     log.started(failure);
-                    if (failure == null) {
-                        open(status.startedAt().toEpochMilli());
+                    if (failure == null && started.isPresent()) {
+                        open(started.get().toEpochMilli());
                     } else {
                         node.schedule(SyncWait.PAUSE, this::begin);
                     }
                 }));
     }
 
+    /** Stores the query if the listener is ready, and completes with the time at which the node was opened. */
+    private CompletionStage<Optional<Instant>> register(boolean isReady, NodeStatus status) {
+        return isReady
+                ? node.write(List.of(tables.addQuery(query, options.query(), columns, options.key())))
+                        .thenApply(written -> Optional.of(status.startedAt()))
+                : CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /** Completes when it follows the result. */
+    CompletionStage<Void> begun() {
+        return begun;
+    }
+
     private void open(long started) {
         if (isStopping || isClosed) {
             return;
         }
-        String run = Long.toString(node.random() & Long.MAX_VALUE, Character.MAX_RADIX);
+        String run = Long.toString(node.random() & Long.MAX_VALUE, Character.MAX_RADIX) + Names.tag(options.group());
         int served = options.kind() == DeliveryOptions.Kind.RUNS ? query : query | Instance.KEEPS;
         state = new DeliveryState(
                 options, node.id(), new Instance(run, started, served, Set.of(), Set.of(), false, List.of()));
@@ -132,6 +149,10 @@ public final class SharedDelivery {
         return String.valueOf(row.get(column));
     }
 
+    private Statement skip(Row row) {
+        return tables.mark(key(row), RowState.of(query, only(columns, row)));
+    }
+
     private String key(Row row) {
         return key(options.key(), row);
     }
@@ -142,6 +163,9 @@ public final class SharedDelivery {
 
     private void rows(boolean all, Map<String, ChangedRow> rows) {
         rows.replaceAll((key, row) -> row.row().columns().equals(columns) ? row : row.with(known(row.row())));
+        if (begun.complete(null) && first.isFirst() && options.kind() == DeliveryOptions.Kind.ALL_ROWS) {
+            log.first(rows.size());
+        }
         handle(new DeliveryEvent.Rows(all, rows));
     }
 

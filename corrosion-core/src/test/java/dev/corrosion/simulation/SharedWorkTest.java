@@ -139,6 +139,7 @@ class SharedWorkTest {
         work.failing = 0.05;
     }
 
+    @Tag("long")
     @Test
     void rollingRestartDeliversOrdersThatHaveLeftOnce() {
         start(1, Bug.NONE);

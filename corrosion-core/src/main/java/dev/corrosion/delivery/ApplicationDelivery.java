@@ -1,0 +1,287 @@
+package dev.corrosion.delivery;
+
+import dev.corrosion.Member;
+import dev.corrosion.Row;
+import dev.corrosion.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+
+/**
+ * Runs a {@link SharedDelivery} under the name that {@link Names} gives it, and moves it when that changes: when the last instance
+ * of an earlier version has gone, or when two applications that have claimed a name learn of each other.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // each outcome is handled on the thread of the node
+public final class ApplicationDelivery {
+
+    private final DeliveryNode node;
+    private final DeliveryOptions options;
+    private final List<String> columns;
+    private final DeliveryHandler handler;
+    private final DeliveryLog log;
+    private final int query;
+    private final List<Disposable> subscriptions = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Void> begun = new CompletableFuture<>();
+    private final Table notes = new Table();
+    private final Table instances = new Table();
+    private @Nullable List<Member> members;
+    private boolean isDiscovering = true;
+
+    /** Whether a write, a stop or a pause is under way, after which it decides again. */
+    private boolean isBusy;
+
+    private boolean hasSettled;
+    private boolean isMoving;
+    private volatile boolean isEnding;
+    private volatile @Nullable SharedDelivery running;
+    private volatile @Nullable String name;
+
+    private final class Table implements ResultFeed.Listener {
+
+        final Map<String, Row> rows = new LinkedHashMap<>();
+        boolean isRead;
+
+        @Override
+        public void changed(boolean all, Map<String, ChangedRow> changes) {
+            if (all) {
+                isRead = true;
+                rows.clear();
+            }
+            changes.forEach(
+                    (key, change) -> rows.compute(key, (same, old) -> change.isDeleted() ? null : change.row()));
+            decide();
+        }
+    }
+
+    private ApplicationDelivery(
+            DeliveryNode node, DeliveryOptions options, List<String> columns, DeliveryHandler handler) {
+        this.node = node;
+        this.options = options;
+        this.columns = List.copyOf(columns);
+        this.handler = handler;
+        this.log = new DeliveryLog(options.name());
+        this.query = RowState.query(options.query(), options.key(), columns);
+    }
+
+    /**
+     * Starts a listener, which waits for the data of other nodes first.
+     *
+     * @param columns columns of the result
+     */
+    public static ApplicationDelivery start(
+            DeliveryNode node, DeliveryOptions options, List<String> columns, DeliveryHandler handler) {
+        ApplicationDelivery delivery = new ApplicationDelivery(node, options, columns, handler);
+        node.execute(delivery::begin);
+        return delivery;
+    }
+
+    private Names names(Collection<Row> rows) {
+        return new Names(options, query, rows.stream().map(Note::of).toList());
+    }
+
+    private void begin() {
+        Names both = names(List.of());
+        node.query(Note.select(both.plain(), both.qualified()))
+                .thenApply(this::names)
+                .thenAccept(known -> {
+                    if (known.hasBegun(known.choose(Set.of()))) {
+                        begun.complete(null);
+                    }
+                });
+        if (options.group().isEmpty()) {
+            run(options);
+        } else {
+            new SyncWait(node, options.joinTimeout(), log).first(() -> open(both));
+        }
+    }
+
+    private void open(Names both) {
+        if (isEnding) {
+            return;
+        }
+        subscriptions.add(node.members()
+                .subscribe(now -> node.execute(() -> {
+                    members = now;
+                    decide();
+                })));
+        follow(Note.select(both.plain(), both.qualified()), notes);
+        follow(
+                Statement.of(
+                        "SELECT listener, node, run, started, query FROM corrosion_listeners WHERE listener = ? AND node <> ?",
+                        both.plain(),
+                        node.id().toString()),
+                instances);
+        node.schedule(Duration.ofNanos(Instances.DISCOVERY_NANOS), () -> {
+            isDiscovering = false;
+            decide();
+        });
+        if (isEnding) {
+            close();
+        }
+    }
+
+    private void follow(Statement statement, Table table) {
+        ResultFeed feed = new ResultFeed(node, statement, row -> row.get(0) + " " + row.get(1), table);
+        subscriptions.add(feed);
+        feed.open();
+    }
+
+    private void decide() {
+        List<Member> known = members;
+        if (isEnding || isBusy || known == null || !notes.isRead || !instances.isRead) {
+            return;
+        }
+        Names names = names(notes.rows.values());
+        if (!names.has(Note.CLAIMS)) {
+            write(List.of(Note.add(node, names.plain(), Note.CLAIMS, options.group(), 0)), () -> {});
+            return;
+        }
+        List<Row> others = names.isHolder() ? List.of() : live(known);
+        if (others == null) {
+            return;
+        }
+        String wanted = names.choose(others.stream()
+                .filter(other -> !Names.hasTag(String.valueOf(other.get("run"))))
+                .map(other -> RowState.query(other.getLong("query")))
+                .collect(Collectors.toSet()));
+        SharedDelivery present = running;
+        if (present == null) {
+            enter(names, wanted, others, known.stream().anyMatch(Member::isPresent));
+        } else if (!wanted.equals(name)) {
+            name = null;
+            isMoving = true;
+            after(present.stop(), () -> running = null);
+        }
+    }
+
+    /** Returns the other instances that run under the plain name, or null if that is not known yet. */
+    private @Nullable List<Row> live(List<Member> known) {
+        Map<String, Member> byId = new HashMap<>();
+        known.forEach(member -> byId.put(member.id().toString(), member));
+        List<Row> live = new ArrayList<>();
+        for (Row instance : instances.rows.values()) {
+            Member member = byId.get(String.valueOf(instance.get("node")));
+            if (member == null && isDiscovering) {
+                return null;
+            }
+            if (member != null
+                    && member.isPresent()
+                    && member.startedAt().toEpochMilli() == instance.getLong("started")) {
+                live.add(instance);
+            }
+        }
+        return live;
+    }
+
+    private void enter(Names names, String wanted, List<Row> others, boolean hasMembers) {
+        Runnable start = () -> {
+            if (!names.isHolder()) {
+                log.named(names, wanted);
+            }
+            run(names.under(wanted));
+        };
+        if (!wanted.equals(names.plain())) {
+            // Calls of this application that are under way there must end first, and leave their marks.
+            String tag = Names.tag(options.group());
+            if (others.stream()
+                    .noneMatch(other -> String.valueOf(other.get("run")).endsWith(tag))) {
+                write(names.inheritance(isMoving), start);
+            }
+        } else if (hasMembers && names.isHolder() && !names.has(Note.USES) && !hasSettled) {
+            hasSettled = true; // the claim of an application that was started at the same time may be on its way
+            pause(Duration.ofNanos(Instances.SETTLING_NANOS));
+        } else {
+            int first = names.knowsQuery(Note.QUERY) ? 0 : query;
+            write(List.of(Note.add(node, wanted, Note.USES, options.group(), first)), start);
+        }
+    }
+
+    private void write(List<Statement> statements, Runnable then) {
+        after(statements.isEmpty() ? CompletableFuture.completedFuture(true) : node.write(statements), then);
+    }
+
+    private void after(CompletionStage<?> step, Runnable then) {
+        isBusy = true;
+        step.whenComplete((done, failure) -> node.execute(() -> {
+            if (isEnding) {
+                return;
+            }
+            log.started(failure);
+            if (failure == null) {
+                then.run();
+            }
+            pause(failure == null ? Duration.ofMillis(10) : SyncWait.PAUSE); // for the subscriptions to follow
+        }));
+    }
+
+    private void pause(Duration time) {
+        isBusy = true;
+        node.schedule(time, () -> {
+            isBusy = false;
+            decide();
+        });
+    }
+
+    private void run(DeliveryOptions named) {
+        SharedDelivery delivery = SharedDelivery.start(node, named, columns, handler);
+        running = delivery;
+        name = named.name();
+        delivery.begun().thenRun(() -> begun.complete(null));
+        if (isEnding) {
+            delivery.close();
+        }
+    }
+
+    /** Returns the name of the listener in the tables; null until it is known, and while it changes. Thread-safe. */
+    public @Nullable String storedName() {
+        return options.group().isEmpty() ? options.name() : name;
+    }
+
+    /** Completes when the first deployment lies in the past, so that no row is skipped that is written from then on. */
+    public CompletionStage<Void> begun() {
+        return begun;
+    }
+
+    /** Returns the number of rows that wait for any instance, as this one knows. Thread-safe. */
+    public int waiting() {
+        SharedDelivery present = running;
+        return present == null ? 0 : present.waiting();
+    }
+
+    /** Hands over like {@link SharedDelivery#stop}. */
+    public CompletionStage<Void> stop() {
+        return CompletableFuture.completedFuture(true)
+                .thenComposeAsync(
+                        now -> {
+                            SharedDelivery present = end();
+                            return present == null ? CompletableFuture.allOf() : present.stop();
+                        },
+                        node::execute);
+    }
+
+    /** Ends at once like {@link SharedDelivery#close}. May be called on any thread. */
+    public void close() {
+        SharedDelivery present = end();
+        if (present != null) {
+            present.close();
+        }
+    }
+
+    private @Nullable SharedDelivery end() {
+        isEnding = true;
+        subscriptions.forEach(Disposable::dispose);
+        begun.complete(null);
+        return running;
+    }
+}
