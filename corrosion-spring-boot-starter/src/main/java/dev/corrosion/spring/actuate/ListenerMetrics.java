@@ -67,7 +67,7 @@ public final class ListenerMetrics implements MeterBinder {
                     .query(Statement.of(
                             "SELECT count(*) AS failed FROM " + DeliveryTables.FAILED
                                     + " WHERE listener = ? AND retry = 0",
-                            listener))
+                            calls.storedName(listener)))
                     .get(0)
                     .getLong("failed");
         } catch (CorrosionException e) {

@@ -67,4 +67,13 @@ public @interface CorrosionListener {
 
     /** Maximum number of calls at a time on each instance, with {@link Delivery#ONE_INSTANCE}. Changes of one row wait for each other. */
     int concurrency() default 1;
+
+    /**
+     * Application to which the {@link #name} belongs, with {@link Delivery#ONE_INSTANCE}; by default {@code
+     * spring.application.name}. Applications that give the same group and name share the work. Placeholders are resolved.
+     */
+    String group() default "";
+
+    /** Where the first deployment begins, with {@link Delivery#ONE_INSTANCE}. Has no effect once the cluster has run the listener. */
+    StartFrom startFrom() default StartFrom.EXISTING_ROWS;
 }

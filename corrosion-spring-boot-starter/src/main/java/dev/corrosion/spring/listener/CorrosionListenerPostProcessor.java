@@ -264,7 +264,20 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
         Statement query =
                 listener.isScheduled() ? Statement.of(ScheduledRuns.QUERY, name) : query(listener, annotation);
         return new ListenerSettings(
-                query, name, annotation.delivery(), List.of(annotation.key()), annotation.concurrency());
+                query,
+                name,
+                annotation.delivery(),
+                List.of(annotation.key()),
+                annotation.concurrency(),
+                group(annotation),
+                annotation.startFrom());
+    }
+
+    private String group(CorrosionListener annotation) {
+        String group = Objects.requireNonNull(beans.resolveEmbeddedValue(annotation.group()));
+        return group.isEmpty() && annotation.delivery() == Delivery.ONE_INSTANCE
+                ? Objects.requireNonNullElse(beans.resolveEmbeddedValue("${spring.application.name:}"), "")
+                : group;
     }
 
     private Statement query(ListenerMethod listener, CorrosionListener annotation) {

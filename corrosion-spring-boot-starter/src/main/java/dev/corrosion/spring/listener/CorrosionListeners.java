@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -33,6 +35,8 @@ public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
 
     private static final int DEFAULT_MAX_ATTEMPTS = 10;
 
+    private static final Logger log = LoggerFactory.getLogger(CorrosionListeners.class);
+    private static final Duration FIRST_DEPLOYMENT = Duration.ofMinutes(3);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final CorrosionTemplate template;
@@ -171,7 +175,9 @@ public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
                         listener.method().isScheduled() ? 1 : maxAttempts,
                         backOff.first(),
                         backOff.last(),
-                        joinTimeout),
+                        joinTimeout,
+                        settings.group(),
+                        settings.kind(listener.method())),
                 listener.columns(),
                 // Not on the threads of the methods, which may all be busy for long.
                 new CorrosionDeliveryNode(corrosion(), Schedulers.boundedElastic(), thread),
@@ -187,7 +193,8 @@ public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
 
     /** Returns the name under which the cluster knows a shared listener; null while it is not running. */
     synchronized @Nullable String storedName(ListenerMethod method) {
-        return started ? name(method) : null;
+        String name = started ? name(method) : null;
+        return name == null ? null : calls.storedName(name);
     }
 
     /** Returns whether a change of a shared listener waits or is being handled, on any instance. */
@@ -212,12 +219,32 @@ public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
         return template.corrosion();
     }
 
+    /** Waits for the first deployment of listeners that begin from now, so that they get all that a started application writes. */
     @Override
-    public synchronized void start() {
+    public void start() {
+        startAll().toFuture().join();
+    }
+
+    private synchronized Mono<Void> startAll() {
         if (!started) {
             started = true;
             listeners.forEach(this::run);
         }
+        return Mono.when(listeners.stream()
+                .map(Listener::settings)
+                .filter(settings -> settings.startFrom() == StartFrom.NOW)
+                .map(settings -> begun(settings.name()))
+                .toList());
+    }
+
+    private Mono<Void> begun(String name) {
+        return calls.begun(name)
+                .timeout(
+                        joinTimeout.plus(FIRST_DEPLOYMENT),
+                        Mono.fromRunnable(() -> log.warn(
+                                "Listener {} has not begun yet, and will skip the rows that are written until it does: see whether this node is"
+                                        + " synced and can write",
+                                name)));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.corrosion.spring.listener;
 
 import dev.corrosion.Statement;
+import dev.corrosion.delivery.DeliveryOptions;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -8,10 +9,29 @@ import java.util.regex.Pattern;
  * Values of a {@link CorrosionListener} annotation.
  *
  * @param name empty if there is none
+ * @param group application to which the name of a shared listener belongs; empty if there is none
  */
-record ListenerSettings(Statement query, String name, Delivery delivery, List<String> key, int concurrency) {
+record ListenerSettings(
+        Statement query,
+        String name,
+        Delivery delivery,
+        List<String> key,
+        int concurrency,
+        String group,
+        StartFrom startFrom) {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+
+    ListenerSettings(Statement query, String name, Delivery delivery, List<String> key, int concurrency) {
+        this(query, name, delivery, key, concurrency, "", StartFrom.EXISTING_ROWS);
+    }
+
+    DeliveryOptions.Kind kind(ListenerMethod method) {
+        if (method.isScheduled()) {
+            return DeliveryOptions.Kind.RUNS;
+        }
+        return startFrom == StartFrom.NOW ? DeliveryOptions.Kind.NEW_ROWS : DeliveryOptions.Kind.ALL_ROWS;
+    }
 
     /** @throws InvalidListenerException if they do not fit the method */
     void check(ListenerMethod method) {
@@ -29,6 +49,9 @@ record ListenerSettings(Statement query, String name, Delivery delivery, List<St
         }
         if (!isShared && (method.takesContext() || !key.isEmpty() || concurrency != 1)) {
             throw invalid(method, "DeliveryContext, key and concurrency need delivery = ONE_INSTANCE");
+        }
+        if (!isShared && (!group.isEmpty() || startFrom != StartFrom.EXISTING_ROWS)) {
+            throw invalid(method, "group and startFrom need delivery = ONE_INSTANCE");
         }
         if (concurrency < 1) {
             throw invalid(method, "its concurrency must be at least 1");

@@ -32,4 +32,11 @@ public @interface OncePerCluster {
     /** Name of the task, the same on all instances. Placeholders are resolved. */
     @AliasFor(annotation = CorrosionListener.class, attribute = "name")
     String value();
+
+    /**
+     * Application to which the name belongs; by default {@code spring.application.name}. Applications that give the same group
+     * and name share the runs. Placeholders are resolved.
+     */
+    @AliasFor(annotation = CorrosionListener.class)
+    String group() default "";
 }

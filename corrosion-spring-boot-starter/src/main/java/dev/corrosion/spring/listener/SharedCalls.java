@@ -1,10 +1,12 @@
 package dev.corrosion.spring.listener;
 
+import dev.corrosion.delivery.ApplicationDelivery;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /** What happens in the listeners whose changes one instance handles, for those who measure it. Thread-safe. */
 public final class SharedCalls {
@@ -23,7 +25,7 @@ public final class SharedCalls {
         void called(String listener, long nanos, boolean completed);
     }
 
-    private final Map<String, IntSupplier> listeners = new LinkedHashMap<>();
+    private final Map<String, ApplicationDelivery> listeners = new LinkedHashMap<>();
     private final List<Observer> observers = new CopyOnWriteArrayList<>();
 
     SharedCalls() {}
@@ -36,13 +38,27 @@ public final class SharedCalls {
 
     /** Returns the number of changes that wait for a call, on any instance. */
     public synchronized int waiting(String listener) {
-        IntSupplier waiting = listeners.get(listener);
-        return waiting == null ? 0 : waiting.getAsInt();
+        ApplicationDelivery delivery = listeners.get(listener);
+        return delivery == null ? 0 : delivery.waiting();
+    }
+
+    /** Returns the name of a listener in the tables of the cluster; null until it is known, and while it changes. */
+    public synchronized @Nullable String storedName(String listener) {
+        ApplicationDelivery delivery = listeners.get(listener);
+        return delivery == null ? null : delivery.storedName();
+    }
+
+    /** Completes when the first deployment of a listener lies in the past. */
+    synchronized Mono<Void> begun(String listener) {
+        ApplicationDelivery delivery = listeners.get(listener);
+        return delivery == null
+                ? Mono.empty()
+                : Mono.fromFuture(delivery.begun().toCompletableFuture(), true);
     }
 
     /** Adds a listener, or replaces its earlier run. */
-    synchronized void started(String listener, IntSupplier waiting) {
-        if (listeners.put(listener, waiting) == null) {
+    synchronized void started(String listener, ApplicationDelivery delivery) {
+        if (listeners.put(listener, delivery) == null) {
             observers.forEach(observer -> observer.added(listener));
         }
     }

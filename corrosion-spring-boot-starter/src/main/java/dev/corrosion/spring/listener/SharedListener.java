@@ -2,11 +2,11 @@ package dev.corrosion.spring.listener;
 
 import dev.corrosion.Row;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.delivery.ApplicationDelivery;
 import dev.corrosion.delivery.DeliveryNode;
 import dev.corrosion.delivery.DeliveryOptions;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.delivery.RowDelivery;
-import dev.corrosion.delivery.SharedDelivery;
 import dev.corrosion.spring.Change;
 import dev.corrosion.spring.RowMapper;
 import dev.corrosion.spring.RowMappingException;
@@ -28,7 +28,7 @@ final class SharedListener<T> implements Running {
     private final SharedCalls calls;
     private final DeliveryNode node;
     private final String name;
-    private final SharedDelivery delivery;
+    private final ApplicationDelivery delivery;
 
     SharedListener(
             ListenerMethod method,
@@ -44,8 +44,8 @@ final class SharedListener<T> implements Running {
         this.calls = calls;
         this.node = node;
         this.name = options.name();
-        this.delivery = SharedDelivery.start(node, options, columns, this::handle);
-        calls.started(name, delivery::waiting);
+        this.delivery = ApplicationDelivery.start(node, options, columns, this::handle);
+        calls.started(name, delivery);
     }
 
     private CompletionStage<?> handle(RowDelivery row) {
@@ -54,8 +54,8 @@ final class SharedListener<T> implements Running {
     }
 
     /** Forgets that earlier runs of a scheduled method failed, since a later one makes up for them. */
-    private Mono<Void> forgetFailures() {
-        return Mono.fromCompletionStage(node.write(List.of(DeliveryTables.forgetFailures(name))))
+    private Mono<Void> forgetFailures(String stored) {
+        return Mono.fromCompletionStage(node.write(List.of(DeliveryTables.forgetFailures(stored))))
                 .onErrorComplete() // the next run does it
                 .then();
     }
@@ -70,7 +70,9 @@ final class SharedListener<T> implements Running {
         if (method.isScheduled()) {
             return delivered.type() == SubscriptionEvent.Type.DELETE
                     ? Mono.empty()
-                    : method.call().then(Mono.defer(this::forgetFailures));
+                    : method.call()
+                            .then(Mono.defer(() -> forgetFailures(
+                                    String.valueOf(delivered.row().get("task")))));
         }
         Change<T> change;
         try {

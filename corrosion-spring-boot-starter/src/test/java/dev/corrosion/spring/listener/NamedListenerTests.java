@@ -10,8 +10,10 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.spring.Change;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.actuate.ListenerMetrics;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionListenerAutoConfiguration;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,10 +25,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Tests listeners that go on after a restart, and share their changes, with real nodes. */
 class NamedListenerTests {
@@ -229,6 +234,66 @@ class NamedListenerTests {
         });
     }
 
+    static class NewMailer {
+
+        final BlockingQueue<Change<Order>> mailed = new LinkedBlockingQueue<>();
+
+        @CorrosionListener(value = ORDERS, name = "new", delivery = Delivery.ONE_INSTANCE, startFrom = StartFrom.NOW)
+        void mail(Change<Order> change) {
+            mailed.add(change);
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void firstDeploymentAnnouncesOldRowsOrSkipsThem(CapturedOutput output) {
+        runner("a").run(context -> write(context.getBean(CorrosionTemplate.class), "old", 1));
+        runner("a").withBean(Mailer.class).withBean(NewMailer.class).run(context -> {
+            write(context.getBean(CorrosionTemplate.class), "new", 2);
+            assertThat(next(context.getBean(NewMailer.class).mailed)).isEqualTo(inserted("new", 2));
+            await().until(() -> context.getBean(Mailer.class).mailed.size() == 2);
+        });
+        assertThat(output)
+                .contains("Listener mailer runs for the first time in this cluster, and delivers the")
+                .contains("Listener new runs for the first time in this cluster, and skips the 1 rows");
+    }
+
+    @Test
+    void secondApplicationHasItsOwnFailuresAndThePlainNameInItsMeters() {
+        runner("a")
+                .withBean(Mailer.class)
+                .withPropertyValues("spring.application.name=shop")
+                .run(context -> {
+                    write(context.getBean(CorrosionTemplate.class), "tea", 1);
+                    next(context.getBean(Mailer.class).mailed);
+                });
+        Mailer failing = new Mailer();
+        failing.failing = true;
+        runner("a")
+                .withBean(Mailer.class, () -> failing)
+                .withPropertyValues("spring.application.name=billing")
+                .run(context -> {
+                    Corrosion node = context.getBean(Corrosion.class);
+                    SimpleMeterRegistry meters = new SimpleMeterRegistry();
+                    new ListenerMetrics(
+                                    node,
+                                    context.getBean(CorrosionListeners.class).sharedCalls())
+                            .bindTo(meters);
+                    await().until(() -> meters.get("corrosion.listener.failed")
+                                    .tag("listener", "mailer")
+                                    .gauge()
+                                    .value()
+                            == 1);
+                    assertThat(node.status().warnings())
+                            .anyMatch(warning -> warning.contains("listener billing/mailer"));
+                });
+    }
+
+    static class FromNowEverywhere {
+        @CorrosionListener(value = ORDERS, startFrom = StartFrom.NOW)
+        void mail(Change<Order> change) {}
+    }
+
     static class WithoutName {
         @CorrosionListener(value = ORDERS, delivery = Delivery.ONE_INSTANCE)
         void mail(Change<Order> change) {}
@@ -258,6 +323,7 @@ class NamedListenerTests {
 
     @Test
     void invalidListenerFailsTheStart() {
+        assertFailure(FromNowEverywhere.class, "startFrom need delivery = ONE_INSTANCE");
         assertFailure(WithoutName.class, "needs a name");
         assertFailure(WithoutKey.class, "primary key [id] of orders, but the result has only [total]");
         assertFailure(WholeResult.class, "Change<T>");

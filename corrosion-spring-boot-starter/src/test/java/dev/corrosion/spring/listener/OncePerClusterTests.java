@@ -166,6 +166,42 @@ class OncePerClusterTests {
         });
     }
 
+    static class Cleanup extends Task {
+
+        @Scheduled(cron = "${cron:* * * * * *}")
+        @OncePerCluster(value = "cleanup", group = "${group:}")
+        void run() {
+            runs.incrementAndGet();
+        }
+    }
+
+    @Test
+    void namesBelongToTheApplicationUnlessItGivesAGroup() {
+        Statement names = Statement.of("SELECT listener FROM corrosion_listeners");
+        runner("a", Cleanup.class)
+                .withPropertyValues("spring.application.name=shop", "cron=0 0 0 29 2 *")
+                .run(shop -> {
+                    Corrosion node = shop.getBean(Corrosion.class);
+                    await().until(() -> node.query(names).size() == 1);
+                    ApplicationContextRunner other = runner("b", Cleanup.class)
+                            .withPropertyValues(
+                                    "spring.application.name=billing",
+                                    "corrosion.cluster.bootstrap=127.0.0.1:"
+                                            + node.status().address().getPort());
+                    other.run(billing -> {
+                        await().until(() -> billing.getBean(Cleanup.class).runs() > 0);
+                        await().untilAsserted(() -> assertThat(node.query(names))
+                                .extracting(row -> row.get(0))
+                                .containsExactly("billing/cleanup", "cleanup"));
+                    });
+                    assertThat(shop.getBean(Cleanup.class).runs()).isZero();
+                    other.withPropertyValues("group=shop")
+                            .run(billing -> await().untilAsserted(() -> assertThat(node.query(names))
+                                    .extracting(row -> row.get(0))
+                                    .containsExactly("cleanup", "cleanup")));
+                });
+    }
+
     static class WithoutSchedule {
         @OncePerCluster("task")
         void run() {}

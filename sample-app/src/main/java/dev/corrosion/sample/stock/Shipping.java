@@ -14,7 +14,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Ships orders. All instances of stock receive them, and one instance ships each. The order is the key of its shipment, so
- * a repeated call changes nothing.
+ * a repeated call changes nothing. Orders never leave the result of the query, so none is missed while no instance runs.
  */
 @Component
 @Profile("stock")
