@@ -234,11 +234,13 @@ final class Instances {
         return own.keeps()
                 && live.getOrDefault(latest(live), own).query() == own.query()
                 && live.values().stream()
-                        .allMatch(other -> other.keeps() || other.leaving() || hasYielded(other, live));
+                        .allMatch(other -> other.keeps() || other.leaving() || hasYielded(other, live, now));
     }
 
-    private boolean hasYielded(Instance earlier, Map<ActorId, Instance> live) {
+    /** It yields when it reads the row of a later instance, even if its answer is late. */
+    private boolean hasYielded(Instance earlier, Map<ActorId, Instance> live, long now) {
         return earlier.accepted().contains(own.run())
+                || (publishedAt >= 0 && now >= settledAt())
                 || live.values().stream()
                         .anyMatch(other -> other.keeps()
                                 && other.started() > earlier.started()

@@ -30,18 +30,23 @@ class DeliveryStateTest {
     private static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
-    private final DeliveryState state = new DeliveryState(
-            new DeliveryOptions(
-                    "mailer",
-                    Statement.of("SELECT id, total FROM orders"),
-                    List.of("id"),
-                    1,
-                    3,
-                    Duration.ofSeconds(1),
-                    Duration.ofMinutes(1),
-                    Duration.ZERO),
-            SELF,
-            instance("me", QUERY, 1000, Set.of(), Set.of(), false));
+    private DeliveryState state = machine(QUERY);
+
+    private static DeliveryState machine(int query) {
+        return new DeliveryState(
+                new DeliveryOptions(
+                        "mailer",
+                        Statement.of("SELECT id, total FROM orders"),
+                        List.of("id"),
+                        1,
+                        3,
+                        Duration.ofSeconds(1),
+                        Duration.ofMinutes(1),
+                        Duration.ZERO),
+                SELF,
+                instance("me", query, 1000, Set.of(), Set.of(), false));
+    }
+
     private final List<Work> calls = new ArrayList<>();
     private final List<Batch> writes = new ArrayList<>();
     private final List<DeliveryEffect> others = new ArrayList<>();
@@ -207,6 +212,45 @@ class DeliveryStateTest {
         assertThat(lastWrite().retried()).isEmpty();
         succeed("a");
         assertThat(lastWrite().retried()).containsExactly("a");
+    }
+
+    @Test
+    void leavesRowsToAnEarlierVersionThatWasStartedLaterAndListsTheStoredOnes() {
+        state = machine(QUERY | Instance.KEEPS);
+        start(
+                Map.of(),
+                Map.of(),
+                List.of(new Member(OTHER, "node", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(2000))));
+        other(instance("other", QUERY, 2000, Set.of("me"), Set.of(), false));
+        put("a", 1);
+        delete("a", 1);
+        assertThat(lastWrite().suspends()).isTrue();
+        assertThat(state.backlog()).isZero();
+    }
+
+    @Test
+    void keepsRowsWhileTheAnswerOfAnEarlierVersionIsLate() {
+        state = machine(QUERY | Instance.KEEPS);
+        start(Map.of(), Map.of(), List.of(member(OTHER, Member.State.ALIVE)));
+        other(instance("other", QUERY, 500, Set.of(), Set.of(), false));
+        put("a", 1);
+        delete("a", 1);
+        other(instance("other", QUERY, 500, Set.of("me"), Set.of(), false));
+        assertThat(calls).extracting(Work::key).containsExactly("a");
+    }
+
+    @Test
+    void holdsABoundedNumberOfRowsThatItCannotStore() {
+        state = machine(QUERY | Instance.KEEPS);
+        start(Map.of(), Map.of("a", 1L), List.of());
+        succeed("a");
+        send(new DeliveryEvent.Written(-1));
+        for (int i = 0; i < Departures.MAX_UNSTORED + 10; i++) {
+            put("row" + i, 1);
+            delete("row" + i, 1);
+        }
+        assertThat(state.backlog()).isEqualTo(Departures.MAX_UNSTORED);
+        assertThat(others).containsOnlyOnce(new DeliveryEffect.Overflow());
     }
 
     @Test

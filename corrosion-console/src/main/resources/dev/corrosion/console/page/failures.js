@@ -71,7 +71,7 @@ export class FailedChanges {
   }
 
   async run(action, key) {
-    const sql = action.sql(`WHERE listener = ${literal(this.listener)}${key === undefined ? '' : ` AND row_key = ${literal(key)}`}`);
+    const sql = action.sql(`WHERE listener = ${literal(this.listener)}${key === undefined ? ' AND retry = 0' : ` AND row_key = ${literal(key)}`}`);
     try {
       const { rows } = await put('write', {}, sql);
       if (rows === 0) this.result.textContent = 'There is nothing to change any more.';
