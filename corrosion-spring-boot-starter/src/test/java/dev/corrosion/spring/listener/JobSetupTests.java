@@ -105,6 +105,20 @@ class JobSetupTests {
     }
 
     @Test
+    void callsOfALateSchedulerNeitherAddNorShiftRuns() {
+        instance("a", Scheduling.class, Report.class, Deployed.class).run(context -> {
+            cluster.join(context, 3);
+            cluster.advanceTo(14);
+            context.getBean(ScheduledTaskHolder.class)
+                    .getScheduledTasks()
+                    .forEach(task -> task.getTask().getRunnable().run());
+            cluster.advanceTo(20);
+            assertThat(cluster.runs)
+                    .isEqualTo(Map.of("report", List.of(10.0, 20.0), "once", List.of(1.0), "rate", List.of(0.0, 15.0)));
+        });
+    }
+
+    @Test
     void instanceThatDoesNotScheduleAJobTakesNoPartInIt(CapturedOutput log) {
         for (ApplicationContextRunner runner : List.of(
                 instance("a", Report.class),
