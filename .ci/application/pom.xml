@@ -57,6 +57,18 @@
       <artifactId>corrosion-http</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-postgres</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-dns</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webflux</artifactId>
     </dependency>
@@ -66,7 +78,7 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-jdbc</artifactId>
+      <artifactId>spring-boot-starter-data-jdbc</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.corrosion</groupId>
