@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -130,6 +131,10 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
         reportUnawaited(listener, type, method);
         if (listener.isScheduled()) {
             checkScheduling(factory, listener, method);
+            // A job has its meters also where it is not scheduled.
+            withListeners(listeners -> listeners
+                    .sharedCalls()
+                    .declared(settings(listener, annotation).name()));
             job(beanName, method).found(listener, scheduled -> register(scheduled, annotation));
         } else {
             register(listener, annotation);
@@ -165,7 +170,11 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
     }
 
     private void register(ListenerMethod listener, CorrosionListener annotation) {
-        Runnable add = () -> beans.getBean(CorrosionListeners.class).add(listener, settings(listener, annotation));
+        withListeners(listeners -> listeners.add(listener, settings(listener, annotation)));
+    }
+
+    private void withListeners(Consumer<CorrosionListeners> action) {
+        Runnable add = () -> action.accept(beans.getBean(CorrosionListeners.class));
         if (!keep(add)) {
             add.run();
         }

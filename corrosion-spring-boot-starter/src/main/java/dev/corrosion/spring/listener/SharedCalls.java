@@ -25,7 +25,7 @@ public final class SharedCalls {
         void called(String listener, long nanos, boolean completed);
     }
 
-    private final Map<String, ApplicationDelivery> listeners = new LinkedHashMap<>();
+    private final Map<String, @Nullable ApplicationDelivery> listeners = new LinkedHashMap<>();
     private final List<Observer> observers = new CopyOnWriteArrayList<>();
 
     SharedCalls() {}
@@ -58,7 +58,14 @@ public final class SharedCalls {
 
     /** Adds a listener, or replaces its earlier run. */
     synchronized void started(String listener, ApplicationDelivery delivery) {
-        if (listeners.put(listener, delivery) == null) {
+        declared(listener);
+        listeners.put(listener, delivery);
+    }
+
+    /** Adds a listener that may never run on this instance. */
+    synchronized void declared(String listener) {
+        if (!listeners.containsKey(listener)) {
+            listeners.put(listener, null);
             observers.forEach(observer -> observer.added(listener));
         }
     }

@@ -2,8 +2,6 @@ package dev.corrosion.spring.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.verifyNoInteractions;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
@@ -124,9 +122,8 @@ class JobSetupTests {
                 instance("a", Report.class),
                 instance("a", Scheduling.class, Report.class).withPropertyValues("cron=-"))) {
             runner.run(context -> {
-                SharedCalls.Observer observer = mock();
-                context.getBean(CorrosionListeners.class).sharedCalls().observe(observer);
-                verifyNoInteractions(observer);
+                assertThat(context.getBean(CorrosionListeners.class))
+                        .hasFieldOrPropertyWithValue("listeners", List.of());
             });
         }
         assertThat(log).containsOnlyOnce("create() does not run on this instance: add @EnableScheduling");
