@@ -1,6 +1,5 @@
 package dev.corrosion.cli;
 
-import dev.corrosion.CorrosionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -48,7 +47,9 @@ final class ReloadCommand implements Callable<Integer> {
         InputStream body = status == OK ? connection.getInputStream() : connection.getErrorStream();
         String text = body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8);
         if (status != OK) {
-            throw new CorrosionException("the schema was not changed: " + String.join("", strings(text)));
+            String faults = "corrosion: the schema was not changed: " + String.join("", strings(text));
+            faults.lines().forEach(line -> output.err().println(Terminal.printable(line)));
+            return AgentCommand.FAILURE;
         }
         List<String> steps = strings(text);
         steps.forEach(step -> output.out().println(Terminal.printable(step)));
