@@ -40,8 +40,7 @@ final class RefusedTable {
     }
 
     /** Reports the faults, and returns the statement without them for further checks; null if it finds none. */
-    @Nullable
-    SchemaStatement withoutFaults() {
+    @Nullable SchemaStatement withoutFaults() {
         List<SqlToken> tokens = statement.tokens();
         int open = statement.nameIndex() + 1;
         if (!statement.word(open, "(") || columns.isEmpty() || refusal("(a)") != null) {

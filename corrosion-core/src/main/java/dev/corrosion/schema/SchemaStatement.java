@@ -111,8 +111,7 @@ record SchemaStatement(SchemaSource source, List<SqlToken> tokens, String writte
     }
 
     /** Returns the name of the created object without that of a database; null if there is none. */
-    @Nullable
-    String name() {
+    @Nullable String name() {
         int at = nameIndex();
         return at < tokens.size() ? tokens.get(at).name() : null;
     }

@@ -179,8 +179,7 @@ public final class ValueClass {
     }
 
     private interface Conversion {
-        @Nullable
-        Object apply(@Nullable Object value) throws ReflectiveOperationException;
+        @Nullable Object apply(@Nullable Object value) throws ReflectiveOperationException;
     }
 
     /** Uses kotlin-reflect, because Java's reflection shows a UInt as an int, and a Duration as a long. */

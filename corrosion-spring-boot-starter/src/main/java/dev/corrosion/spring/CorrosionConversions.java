@@ -97,8 +97,7 @@ public final class CorrosionConversions {
     }
 
     /** Converts the value of a column to the given type. */
-    @Nullable
-    Object read(@Nullable Object value, ResolvableType type) {
+    @Nullable Object read(@Nullable Object value, ResolvableType type) {
         Class<?> wanted = type.resolve(Object.class);
         ValueClass valueClass = readable.contains(wanted) ? null : ValueClass.of(wanted);
         if (valueClass != null) {
@@ -142,8 +141,7 @@ public final class CorrosionConversions {
     }
 
     /** Converts a parameter to a type that {@link Statement} supports. */
-    @Nullable
-    Object write(@Nullable Object value) {
+    @Nullable Object write(@Nullable Object value) {
         if (value == null || isNative(value.getClass())) {
             return value;
         }
@@ -174,8 +172,7 @@ public final class CorrosionConversions {
     /** Converts the parameters of a statement. */
     Statement write(Statement statement) {
         if (!statement.parameters().isEmpty()) {
-            @Nullable
-            Object[] values = statement.parameters().stream().map(this::write).toArray();
+            @Nullable Object[] values = statement.parameters().stream().map(this::write).toArray();
             return Statement.of(statement.sql(), values);
         }
         if (!statement.named().isEmpty()) {
