@@ -153,6 +153,11 @@ public final class QueryEngine {
 
     private static QueryAnalysis analyze(Connection connection, DatabaseSchema schema, Statement query)
             throws SQLException {
+        // EXPLAIN uses the schema that the connection has read last. Only reading a table makes SQLite look for a newer
+        // one.
+        try (PreparedStatement read = connection.prepareStatement("SELECT count(*) FROM sqlite_schema")) {
+            read.execute();
+        }
         Program program = new SqlCheck(connection, query.sql()).compile();
         ReferencedNames names = ReferencedNames.of(query.sql(), schema);
         Determinism determinism = new Determinism(query.sql(), program);

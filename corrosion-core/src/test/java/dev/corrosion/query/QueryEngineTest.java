@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.CorrosionException;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -14,6 +15,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -160,6 +162,27 @@ class QueryEngineTest {
     private void execute(String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(sql);
+        }
+    }
+
+    @Test
+    void analysisOnAConnectionThatKnowsAnEarlierSchemaFindsThePresentTables(@TempDir Path directory)
+            throws SQLException {
+        String url = "jdbc:sqlite:" + directory.resolve("test.db");
+        try (Connection writer = DriverManager.getConnection(url);
+                Connection reader = DriverManager.getConnection(url);
+                Statement ddl = writer.createStatement()) {
+            QueryEngine queries = new QueryEngine(10);
+            ddl.executeUpdate("CREATE TABLE a (id TEXT); CREATE TABLE b (id TEXT)");
+            queries.analyze(reader, dev.corrosion.Statement.of("SELECT * FROM b"));
+            // A snapshot, too, has the same tables on other pages.
+            ddl.executeUpdate("ALTER TABLE a RENAME TO c; ALTER TABLE b RENAME TO a; ALTER TABLE c RENAME TO b");
+            queries.analyze(writer, dev.corrosion.Statement.of("SELECT * FROM b"));
+
+            assertThat(queries.analyze(reader, dev.corrosion.Statement.of("SELECT * FROM a"))
+                            .readSet()
+                            .tables())
+                    .containsExactly("a");
         }
     }
 }

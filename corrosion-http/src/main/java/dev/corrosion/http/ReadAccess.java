@@ -10,9 +10,11 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import javax.sql.DataSource;
 
@@ -52,8 +54,14 @@ final class ReadAccess {
         requireQuery(caller, query);
         try (Connection connection = database.getConnection()) {
             connection.setReadOnly(true);
+            // Read first: that makes SQLite notice a changed schema, which EXPLAIN does not.
+            Map<Integer, String> owners = owners(connection);
             for (int page : pages(connection, caller, query)) {
-                caller.requireTable(owner(connection, caller, page));
+                String owner = owners.get(page);
+                if (owner == null) {
+                    throw noTable(caller); // root page of the schema table, which does not contain itself
+                }
+                caller.requireTable(owner);
             }
         } catch (SQLException e) {
             throw SqlFailures.of(e, corrosion, query);
@@ -92,17 +100,15 @@ final class ReadAccess {
         return pages;
     }
 
-    private static String owner(Connection connection, Caller caller, int page) throws SQLException {
-        try (PreparedStatement select =
-                connection.prepareStatement("SELECT tbl_name FROM sqlite_master WHERE rootpage = ?")) {
-            select.setInt(1, page);
-            try (ResultSet owner = select.executeQuery()) {
-                if (!owner.next()) {
-                    throw noTable(caller); // root page of the schema table, which does not contain itself
-                }
-                return owner.getString(1);
+    private static Map<Integer, String> owners(Connection connection) throws SQLException {
+        Map<Integer, String> owners = new HashMap<>();
+        try (PreparedStatement select = connection.prepareStatement("SELECT rootpage, tbl_name FROM sqlite_master");
+                ResultSet rows = select.executeQuery()) {
+            while (rows.next()) {
+                owners.put(rows.getInt(1), rows.getString(2));
             }
         }
+        return owners;
     }
 
     private static ApiException noTable(Caller caller) {
