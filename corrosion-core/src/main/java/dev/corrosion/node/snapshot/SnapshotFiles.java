@@ -1,5 +1,6 @@
 package dev.corrosion.node.snapshot;
 
+import dev.corrosion.CorrosionException;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.store.CopyProgress;
 import dev.corrosion.store.Database;
@@ -37,6 +38,9 @@ public final class SnapshotFiles implements AutoCloseable {
     /** How long a snapshot is kept for peers that resume a transfer. */
     static final Duration KEPT = Duration.ofMinutes(10);
 
+    /** How long requests fail after a snapshot could not be created, so that peers ask another member. */
+    private static final Duration FAILING = Duration.ofSeconds(10);
+
     private static final String SUFFIX = ".snapshot-";
     private static final int BUFFER_BYTES = 1 << 16;
 
@@ -65,6 +69,7 @@ public final class SnapshotFiles implements AutoCloseable {
     private final Executor executor;
     private boolean making;
     private long made;
+    private @Nullable Long failedAt;
     private @Nullable Copy current;
     private @Nullable Copy former;
 
@@ -116,6 +121,9 @@ public final class SnapshotFiles implements AutoCloseable {
                 copy.users++;
                 return copy;
             }
+        }
+        if (failedAt != null && loop.now() - failedAt < FAILING.toNanos()) {
+            throw new CorrosionException("this node has just failed to create a snapshot");
         }
         if (!making) {
             making = true;
@@ -186,6 +194,7 @@ public final class SnapshotFiles implements AutoCloseable {
         delete(file);
         synchronized (this) {
             making = false;
+            failedAt = loop.now();
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.corrosion.node.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.feature.Payload;
@@ -183,6 +184,15 @@ class SnapshotClientTest {
         damaged = true;
         assertThat(fetch()).isFalse();
         assertThat(installed).isNotDone();
+    }
+
+    @Test
+    void peerThatCannotCreateASnapshotFailsRequestsInsteadOfLettingThemWait() throws IOException {
+        Files.createDirectories(directory.resolve("a.db.snapshot-1/in the way"));
+
+        assertThat(files.take("", true)).isNull();
+        CompletableFuture.runAsync(() -> {}, executor).join();
+        assertThatThrownBy(() -> files.take("", true)).hasMessageContaining("failed to create a snapshot");
     }
 
     @Test
