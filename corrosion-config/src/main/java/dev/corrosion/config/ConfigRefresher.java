@@ -14,7 +14,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.config.ContextRefreshedWithApplicationEvent;
+import org.springframework.cloud.context.refresh.ConfigDataContextRefresher;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.cloud.context.refresh.LegacyContextRefresher;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
 import reactor.core.Disposable;
@@ -40,12 +46,13 @@ final class ConfigRefresher implements SmartLifecycle {
     private static final Logger log = LoggerFactory.getLogger(ConfigRefresher.class);
 
     private final Corrosion corrosion;
-    private final ContextRefresher refresher;
+    private final boolean isFromPeer;
     private final Map<ConfigSelection, List<Entry>> applied;
 
     /** All rows by namespace, as far as they have been received. */
     private final Map<String, List<Entry>> received = new ConcurrentHashMap<>();
 
+    private volatile ContextRefresher refresher;
     private boolean ready;
     private @Nullable Disposable subscription;
 
@@ -53,12 +60,24 @@ final class ConfigRefresher implements SmartLifecycle {
     ConfigRefresher(Corrosion corrosion, ContextRefresher refresher, LoadedConfig loaded) {
         this.corrosion = corrosion;
         this.refresher = refresher;
+        this.isFromPeer = loaded.isFromPeer;
         this.applied = new HashMap<>(loaded.imports());
     }
 
     /** Starts to follow changes. Before this event, the environment is still being used to create beans. */
     @EventListener
     public synchronized void onReady(ApplicationReadyEvent event) {
+        ConfigurableApplicationContext context = event.getApplicationContext();
+        if (refresher
+                instanceof LegacyContextRefresher) { // of spring-cloud-starter-bootstrap; it does not load imports
+            ConfigDataContextRefresher ofImports = new ConfigDataContextRefresher(
+                    context,
+                    context.getBean(RefreshScope.class),
+                    context.getBean(RefreshAutoConfiguration.RefreshProperties.class));
+            ofImports.onApplicationEvent(
+                    new ContextRefreshedWithApplicationEvent(event.getSpringApplication(), event.getArgs(), context));
+            refresher = ofImports;
+        }
         ready = true;
         start();
     }
@@ -91,6 +110,7 @@ final class ConfigRefresher implements SmartLifecycle {
         AtomicBoolean interrupted = new AtomicBoolean();
         return corrosion
                 .live(ConfigTable.query(selection.namespace()))
+                .delaySubscription(isFromPeer ? caughtUp(selection, thread) : Flux.empty())
                 .onBackpressureLatest()
                 .publishOn(thread, 1)
                 .doOnNext(rows -> {
@@ -109,6 +129,16 @@ final class ConfigRefresher implements SmartLifecycle {
                         }))
                 .onErrorResume(e -> Flux.empty()) // only if disposed of during a retry
                 .subscribe();
+    }
+
+    /** Emits when the node has the rows of its peers, or has given up on them and is written to. */
+    private Flux<?> caughtUp(ConfigSelection selection, Scheduler thread) {
+        return Flux.merge(
+                Flux.interval(Duration.ZERO, FIRST_RETRY, thread)
+                        .filter(tick -> corrosion.status().activity().sync().synced()),
+                corrosion.live(ConfigTable.query(selection.namespace())).skip(1).filter(rows -> corrosion
+                        .unavailable()
+                        .isEmpty()));
     }
 
     private void apply(ConfigSelection selection, List<Row> rows) {

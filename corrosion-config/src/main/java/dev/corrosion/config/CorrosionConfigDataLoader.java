@@ -60,7 +60,7 @@ final class CorrosionConfigDataLoader implements ConfigDataLoader<ConfigImport> 
                 new ConfigSelection(resource.namespace, List.copyOf(applications), resource.profiles);
         LocalCopy copy =
                 new LocalCopy(resource, binder, name.isBlank() ? null : name, properties.firstSyncTimeout(), log);
-        List<Entry> entries = RowsOfRefresh.find(resource.namespace).orElseGet(copy::read).stream()
+        List<Entry> entries = RowsOfRefresh.find(resource.namespace).orElseGet(() -> copy.read(loaded)).stream()
                 .filter(selection::concerns)
                 .toList();
         loaded.put(selection, entries);

@@ -10,6 +10,9 @@ final class LoadedConfig {
 
     private final Map<ConfigSelection, List<Entry>> imports = new LinkedHashMap<>();
 
+    /** Whether rows were read from the database of another application, so that the node may lack them. */
+    boolean isFromPeer;
+
     void put(ConfigSelection selection, List<Entry> entries) {
         imports.put(selection, entries);
     }

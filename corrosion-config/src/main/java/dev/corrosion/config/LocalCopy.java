@@ -47,9 +47,10 @@ final class LocalCopy {
      * @throws NoFirstCopyException if there is no local copy, no peer answered in time, and the import is not optional
      * @throws CorrosionException if the file cannot be read or the node cannot be opened
      */
-    List<Entry> read() {
+    List<Entry> read(LoadedConfig loaded) {
         List<Path> local = EarlyOptions.localDatabases(binder);
         if (!local.isEmpty()) {
+            loaded.isFromPeer = local.size() > 1;
             return local.stream()
                     .flatMap(file -> readFile(file).stream())
                     .filter(rows -> !rows.isEmpty())

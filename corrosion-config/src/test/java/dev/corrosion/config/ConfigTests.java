@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
@@ -99,11 +101,12 @@ class ConfigTests {
                         "2");
     }
 
-    @Test
-    void changesAreAppliedToPropertiesAndRefreshScopedBeans() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void changesAreAppliedToPropertiesAndRefreshScopedBeans(boolean bootstrap) {
         Corrosion peer = peer();
         put(peer, "orders", "", "greeting", "hello");
-        ConfigurableApplicationContext app = run("a");
+        ConfigurableApplicationContext app = run("a", "--spring.cloud.bootstrap.enabled=" + bootstrap);
         Greeting greeting = app.getBean(Greeting.class);
         Settings settings = app.getBean(Settings.class);
         assertThat(greeting.text()).isEqualTo("hello");

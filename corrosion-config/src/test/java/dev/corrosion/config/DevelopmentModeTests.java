@@ -1,6 +1,7 @@
 package dev.corrosion.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
@@ -61,7 +62,7 @@ class DevelopmentModeTests {
         Application second = start("b", "stock");
         assertThat(second.ask("greeting at the start")).isEqualTo("set");
         await().until(() -> second.ask("keys").equals("[greeting]"));
-        first.process.destroyForcibly().onExit().join();
+        first.kill();
 
         start("c", "gateway").ask("put later");
         Application again = start("a", "orders");
@@ -87,9 +88,33 @@ class DevelopmentModeTests {
         await().until(() -> beside.ask("keys").equals("[old]"));
         assertThat(other.ask("keys")).isEqualTo("[new]");
 
-        old.process.destroyForcibly().onExit().join();
+        old.kill();
         start("old", "orders", "--corrosion.development-mode=true");
         await().until(() -> other.ask("keys").equals("[new, old]"));
+    }
+
+    @Test
+    @Tag("long")
+    void sharedDirectoryCatchesUpOrRunsAloneButDoesNotJoinARealCluster() throws IOException {
+        Application peer = start("a", "stock");
+        peer.ask("put first");
+        Application orders = start("b", "orders");
+        await().until(() -> orders.ask("keys").equals("[first]"));
+        orders.kill();
+        peer.ask("put greeting");
+
+        Application alone = start("b", "orders", "--corrosion.development-mode=false");
+        assertThatThrownBy(() -> start(
+                                "a",
+                                "stock",
+                                "--corrosion.security.secret=the secret of production",
+                                "--corrosion.cluster.host=127.0.0.1")
+                        .ask("keys"))
+                .hasMessageContaining("was shared with other applications in development mode");
+        assertThat(alone.ask("keys")).isEqualTo("[first]");
+        alone.kill();
+
+        assertThat(start("b", "orders").ask("greeting at the start")).isEqualTo("set");
     }
 
     private Application start(String directory, String name, String... arguments) throws IOException {
@@ -113,6 +138,10 @@ class DevelopmentModeTests {
     }
 
     private record Application(Process process) {
+
+        void kill() {
+            process.destroyForcibly().onExit().join();
+        }
 
         String ask(String question) throws IOException {
             process.outputWriter(StandardCharsets.UTF_8)

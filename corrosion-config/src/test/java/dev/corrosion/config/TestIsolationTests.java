@@ -259,6 +259,17 @@ class TestIsolationTests {
         assertUntouched();
     }
 
+    @Test
+    void fileOfTheTestWinsOverTheAgentOfTheMachine() throws IOException {
+        System.setProperty("corrosion.agent", "not an address");
+        try {
+            run(NamesAgentInFile.class, "", context -> assertThat(greeting(context))
+                    .isEqualTo("of production"));
+        } finally {
+            System.clearProperty("corrosion.agent");
+        }
+    }
+
     private void run(Class<?> test, String cluster, Consumer<ApplicationContext> body) throws IOException {
         Files.write(
                 project.resolve("application.properties"),

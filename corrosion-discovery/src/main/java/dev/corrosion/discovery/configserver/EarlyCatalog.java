@@ -60,16 +60,9 @@ final class EarlyCatalog {
         if (local.isEmpty()) {
             return find(serviceId, this::rows);
         }
-        List<ServiceInstance> found = List.of();
-        for (int i = local.size() - 1; i >= 0 && found.isEmpty(); i--) { // the own copy may be outdated
-            Path database = local.get(i);
-            found = find(serviceId, query -> EarlyDatabase.read(database, VIEW, query)
-                    .orElse(List.of()));
-        }
-        return found;
-    }
+        return local.stream().map(database -> find(serviceId, query -> EarlyDatabase.read(database, VIEW, query).orElse(List.of()))).filter(found -> !found.isEmpty()).findFirst().orElse(List.of()); }
 
-    private List<ServiceInstance> find(String serviceId, Function<Statement, List<Row>> rows) {
+private List<ServiceInstance> find(String serviceId, Function<Statement, List<Row>> rows) {
         String namespace = text("corrosion.discovery.namespace", "default");
         Map<String, ServiceInstance> found = new TreeMap<>();
         rows.apply(Statement.of(SELECT_NAMES, namespace)).stream()

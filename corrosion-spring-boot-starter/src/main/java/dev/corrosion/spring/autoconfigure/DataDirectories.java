@@ -20,7 +20,10 @@ import java.util.Map;
 final class DataDirectories {
 
     /** Has the name and the main class of the application that created the default directory, one on each line. */
-    private static final String OWNER = "application";
+    private static final String OWNER = "corrosion.db-owner";
+
+    /** Exists beside a database that may have rows of other applications in development mode. */
+    private static final String SHARED = "corrosion.db-development";
 
     private static final int MAX_INSTANCES = 64;
     private static final int MAX_NAME_LENGTH = 60;
@@ -120,6 +123,37 @@ final class DataDirectories {
             }
         } catch (IOException e) {
             throw new CorrosionException("Failed to unlock " + directory + ": " + e, e);
+        }
+    }
+
+    /** Records that a database meets others in development mode. */
+    static void markShared(Path database) throws IOException {
+        if (!isShared(database)) {
+            Files.writeString(database.resolveSibling(SHARED), "");
+        }
+    }
+
+    static boolean isShared(Path database) {
+        return Files.exists(database.resolveSibling(SHARED));
+    }
+
+    /**
+     * Records that a database belongs to a configured cluster.
+     *
+     * @throws CorrosionException if it was shared in development mode
+     */
+    static void leaveDevelopmentMode(Path database) {
+        if (isShared(database)) {
+            throw new CorrosionException("The database " + database
+                    + " was shared with other applications in development mode, and its rows would overwrite those of the configured cluster. Delete its directory, or set corrosion.node.data-directory to an empty one. To bring the rows along, delete only the file "
+                    + database.resolveSibling(SHARED));
+        }
+        try {
+            if (Files.exists(database.resolveSibling(OWNER))) {
+                Files.delete(database.resolveSibling(OWNER));
+            }
+        } catch (IOException e) {
+            throw new CorrosionException("Failed to write to the directory of " + database + ": " + e, e);
         }
     }
 

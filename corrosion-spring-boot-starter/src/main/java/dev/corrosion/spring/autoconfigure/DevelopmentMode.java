@@ -6,6 +6,7 @@ import dev.corrosion.node.NodeProvider;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,21 +57,22 @@ final class DevelopmentMode implements CorrosionOpener {
         }
         Path chosen = database(options);
         database = chosen;
+        // The seed nodes are known to run, so a new node waits longer for their data than for that of configured ones.
         return builder.database(chosen)
-                .bootstrap(registry(options, chosen).addresses().stream()
-                        .map(address -> "localhost:" + address.getPort())
+                .waitForSync(Objects.requireNonNullElse(options.waitForSync(), CorrosionOptions.DEFAULT_TIMEOUT))
+                .bootstrap(registry(options, chosen).others().stream()
+                        .map(node -> "localhost:" + node.address().getPort())
                         .toList())
                 .build();
     }
 
-    /** Returns the database of this application and then those of the running ones; empty if this mode does not apply. */
+    /** Returns the databases of the running applications and then that of this one; empty if this mode does not apply. */
     List<Path> databases(CorrosionOptions options) {
         if (!appliesTo(options)) {
             return List.of();
         }
         Path own = database(options);
-        return Stream.concat(
-                        Stream.of(own), registry(options, own).others().stream().map(LocalNodes.Node::database))
+        return Stream.concat(registry(options, own).others().stream().map(LocalNodes.Node::database), Stream.of(own))
                 .toList();
     }
 
@@ -79,7 +81,12 @@ final class DevelopmentMode implements CorrosionOpener {
     public Corrosion open(CorrosionOptions options) {
         Path file = options.database();
         if (!file.equals(database)) {
-            return Corrosion.open(options);
+            // In a group of its own, a node does not return to the members that it remembers.
+            return DataDirectories.isShared(file)
+                            && options.cluster().bootstrap().isEmpty()
+                    ? new NodeProvider()
+                            .open(options, registry(UUID.randomUUID().toString(), file))
+                    : Corrosion.open(options);
         }
         if (staysInWorkingDirectory()) {
             log.warn(
@@ -138,6 +145,10 @@ final class DevelopmentMode implements CorrosionOpener {
         } else if (staysInWorkingDirectory()) {
             group += " in " + DEFAULT_DIRECTORY.toAbsolutePath();
         }
+        return registry(group, file);
+    }
+
+    private static LocalNodes registry(String group, Path file) {
         String user = DataDirectories.fileName(System.getProperty("user.name"));
         return new LocalNodes(
                 Path.of(System.getProperty("java.io.tmpdir"), "corrosion-development-" + user), group, file);

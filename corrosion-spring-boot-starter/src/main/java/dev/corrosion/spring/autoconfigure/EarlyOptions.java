@@ -57,7 +57,7 @@ public final class EarlyOptions {
 
     /**
      * Returns the database files to read where neither an agent nor a peer may be contacted: in a test its own, in development mode
-     * its own and then those of the running applications. They need not exist. Otherwise the list is empty.
+     * those of the running applications and then its own. They need not exist. Otherwise the list is empty.
      */
     public static List<Path> localDatabases(Binder binder) {
         Optional<Path> ofTest = TestIsolation.privateDatabase(binder);

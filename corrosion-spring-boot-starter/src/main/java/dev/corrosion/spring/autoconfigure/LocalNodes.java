@@ -87,7 +87,17 @@ final class LocalNodes implements SeedRegistry {
                 register(own.address());
             }
         }
-        return others().stream().map(Node::address).toList();
+        List<InetSocketAddress> addresses = new ArrayList<>();
+        for (Node other : others()) {
+            try {
+                DataDirectories.markShared(other.database());
+                DataDirectories.markShared(database);
+                addresses.add(other.address());
+            } catch (IOException e) {
+                log.debug("Ignoring {}, since a directory is not writable: {}", other, e.toString());
+            }
+        }
+        return addresses;
     }
 
     /** Returns the other running nodes of the group, and deletes the entries of killed ones. */

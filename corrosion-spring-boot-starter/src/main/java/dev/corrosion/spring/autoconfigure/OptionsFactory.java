@@ -86,6 +86,10 @@ final class OptionsFactory {
                             .map(CorrosionProperties.WriteRule::rule)
                             .toList());
             customizers.forEach(customizer -> customizer.customize(options));
+            CorrosionOptions configured = options.build();
+            if (configured.secured() || !configured.cluster().bootstrap().isEmpty()) {
+                DataDirectories.leaveDevelopmentMode(configured.database());
+            }
             return build.apply(options);
         } catch (IllegalArgumentException e) {
             throw new CorrosionException("Invalid configuration properties: " + e.getMessage(), e);

@@ -183,7 +183,7 @@ final class TestIsolation {
                         ? always.containsKey(name)
                         : !isOfTest(set) || (inMemory && always.containsKey(name));
                 if (replaced) {
-                    values.put(name, value);
+                    values.put(name, inMemory ? value : inFileOfTest(name).orElse(value));
                     if (set != null) {
                         ignored.add(name);
                     }
@@ -232,6 +232,24 @@ final class TestIsolation {
 
     /** Returns the property, or the first element of the list, that the overrides would hide. */
     private @Nullable ConfigurationProperty property(String name) {
+        return properties(name).stream().findFirst().orElse(null);
+    }
+
+    /** Returns a value of the test that an environment variable or a system property hides. */
+    private Optional<String> inFileOfTest(String name) {
+        return properties(name).stream()
+                .filter(this::isOfTest)
+                .findFirst()
+                .map(ConfigurationProperty::getSource)
+                .map(source -> String.join(
+                        ",",
+                        new Binder(source)
+                                .bind(name, Bindable.listOf(String.class))
+                                .orElseGet(List::of)));
+    }
+
+    private List<ConfigurationProperty> properties(String name) {
+        List<ConfigurationProperty> found = new ArrayList<>();
         List<PropertySource<?>> hidden = environment.getPropertySources().stream()
                 .dropWhile(source -> !source.getName().equals(SOURCE))
                 .skip(1)
@@ -240,11 +258,11 @@ final class TestIsolation {
             for (String form : List.of(name, name + "[0]")) {
                 ConfigurationProperty property = source.getConfigurationProperty(ConfigurationPropertyName.of(form));
                 if (property != null) {
-                    return property;
+                    found.add(property);
                 }
             }
         }
-        return null;
+        return found;
     }
 
     private boolean isOfTest(ConfigurationProperty property) {
