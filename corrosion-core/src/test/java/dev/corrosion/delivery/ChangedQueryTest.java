@@ -84,7 +84,7 @@ class ChangedQueryTest {
         List<String> calls() {
             String last = "last" + System.nanoTime();
             write("INSERT INTO orders (id, total, country) VALUES ('" + last + "', 0, 'DE')");
-            await().until(() -> calls.contains("INSERT " + last));
+            await().until(() -> calls.contains("INSERT " + last) && delivery.waiting() == 0);
             return calls.stream().filter(call -> !call.contains("last")).toList();
         }
 
