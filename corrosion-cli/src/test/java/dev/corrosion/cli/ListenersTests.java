@@ -91,12 +91,13 @@ class ListenersTests {
                 .isEmpty();
     }
 
-@Test
-void forgetsARowThatOnlyWaitsIfItIsNamed() {
-agent.write("UPDATE corrosion_failed_deliveries SET retry = 1, error = 'Not delivered yet' WHERE row_key = 'tea'");
-assertThat(listeners("forget", "mailer").err()).isEqualTo("1 change forgotten\n");
-assertThat(listeners("forget", "mailer", "tea").err()).isEqualTo("1 change forgotten\n");
-}
+    @Test
+    void forgetsARowThatOnlyWaitsIfItIsNamed() {
+        agent.write(
+                "UPDATE corrosion_failed_deliveries SET retry = 1, error = 'Not delivered yet' WHERE row_key = 'tea'");
+        assertThat(listeners("forget", "mailer").err()).isEqualTo("1 change forgotten\n");
+        assertThat(listeners("forget", "mailer", "tea").err()).isEqualTo("1 change forgotten\n");
+    }
 
     @Test
     void findsKeysWhoseQuotesTheShellHasRemoved() {
