@@ -55,7 +55,7 @@ final class OtherDialects {
             phrase(
                     "\\b(DEFAULT (?:CURRENT_TIMESTAMP|now)" + ARGUMENTS + ")",
                     "DEFAULT CURRENT_TIMESTAMP",
-                    "write DEFAULT CURRENT_TIMESTAMP"),
+                    "write " + ReplicationRules.DEFAULT_NOW),
             phrase(
                     "\\b(DEFAULT \\w+" + ARGUMENTS + ")",
                     "DEFAULT ''",

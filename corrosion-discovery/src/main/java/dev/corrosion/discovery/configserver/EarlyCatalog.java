@@ -60,9 +60,15 @@ final class EarlyCatalog {
         if (local.isEmpty()) {
             return find(serviceId, this::rows);
         }
-        return local.stream().map(database -> find(serviceId, query -> EarlyDatabase.read(database, VIEW, query).orElse(List.of()))).filter(found -> !found.isEmpty()).findFirst().orElse(List.of()); }
+        return local.stream()
+                .map(database -> find(serviceId, query -> EarlyDatabase.read(database, VIEW, query)
+                        .orElse(List.of())))
+                .filter(found -> !found.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
 
-private List<ServiceInstance> find(String serviceId, Function<Statement, List<Row>> rows) {
+    private List<ServiceInstance> find(String serviceId, Function<Statement, List<Row>> rows) {
         String namespace = text("corrosion.discovery.namespace", "default");
         Map<String, ServiceInstance> found = new TreeMap<>();
         rows.apply(Statement.of(SELECT_NAMES, namespace)).stream()
