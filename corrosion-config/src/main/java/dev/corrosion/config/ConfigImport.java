@@ -17,12 +17,19 @@ final class ConfigImport extends ConfigDataResource {
     final ResourceLoader resources;
     final ImportedSource source;
 
+    /**
+     * Values that other rows override. Spring Boot takes a list from the first property source that has it, and would mix
+     * the elements of several lists in one. They are not dropped, since they may be the entries of a map.
+     */
+    final ImportedSource overridden;
+
     ConfigImport(String namespace, boolean optional, List<String> profiles, ResourceLoader resources) {
         this.namespace = namespace;
         this.optional = optional;
         this.profiles = List.copyOf(profiles);
         this.resources = resources;
         this.source = new ImportedSource(toString());
+        this.overridden = new ImportedSource(this + " (overridden)");
     }
 
     @Override

@@ -16,7 +16,7 @@ import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.logging.DeferredLogFactory;
-import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.MapPropertySource;
 
 /**
  * Loads configuration from the local copy of the database. Needs a peer only if there is no local copy yet; see {@link
@@ -37,17 +37,20 @@ final class CorrosionConfigDataLoader implements ConfigDataLoader<ConfigImport> 
         }
         ConfigurableBootstrapContext bootstrap = context.getBootstrapContext();
         LoadedConfig loaded = loaded(bootstrap);
-        resource.source.fillLater(binder -> read(resource, binder, loaded));
+        resource.source.fillLater(resource.overridden, binder -> read(resource, binder, loaded));
         // Without a SpringApplication, no post-processor runs.
         bootstrap.addCloseListener(event ->
                 resource.source.fill(Binder.get(event.getApplicationContext().getEnvironment())));
         // The active profiles are determined before the table is read.
         return new ConfigData(
-                List.of(resource.source), Option.IGNORE_IMPORTS, Option.IGNORE_PROFILES, Option.PROFILE_SPECIFIC);
+                List.of(resource.overridden, resource.source),
+                Option.IGNORE_IMPORTS,
+                Option.IGNORE_PROFILES,
+                Option.PROFILE_SPECIFIC);
     }
 
     /** @throws CorrosionException if there is neither a local copy nor a peer, and the import is not optional */
-    private List<PropertySource<?>> read(ConfigImport resource, Binder binder, LoadedConfig loaded) {
+    private List<MapPropertySource> read(ConfigImport resource, Binder binder, LoadedConfig loaded) {
         CorrosionConfigProperties properties = binder.bindOrCreate("corrosion.config", CorrosionConfigProperties.class);
         if (!properties.enabled()
                 || !binder.bind("corrosion.enabled", Boolean.class).orElseGet(() -> true)) {
@@ -65,7 +68,7 @@ final class CorrosionConfigDataLoader implements ConfigDataLoader<ConfigImport> 
                 .toList();
         loaded.put(selection, entries);
         log.info("Loaded " + entries.size() + " configuration rows from " + selection);
-        return PropertySources.of(selection, entries);
+        return PropertySources.of(selection, entries, new Activation(resource.profiles, binder, log));
     }
 
     private static LoadedConfig loaded(ConfigurableBootstrapContext context) {

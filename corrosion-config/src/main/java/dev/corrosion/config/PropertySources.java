@@ -5,16 +5,17 @@ import dev.corrosion.config.ConfigTable.Entry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.MapPropertySource;
-import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
 /**
@@ -25,6 +26,7 @@ final class PropertySources {
 
     private static final String VALUE = "value";
 
+    private static final String PROFILE_ORDER = "corrosion.config.profile-order";
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private static final char LAST_ASCII = '~';
@@ -36,47 +38,66 @@ final class PropertySources {
      *
      * @throws CorrosionException if a document cannot be parsed
      */
-    static List<PropertySource<?>> of(ConfigSelection selection, List<Entry> entries) {
-        Map<Integer, List<Entry>> places = new TreeMap<>();
-        for (Entry entry : entries) {
-            if (entry.value() != null) {
-                places.computeIfAbsent(place(selection, entry), place -> new ArrayList<>())
-                        .add(entry);
+    static List<MapPropertySource> of(ConfigSelection selection, List<Entry> entries, Activation activation) {
+        List<MapPropertySource> sources = new ArrayList<>();
+        for (String application : selection.applications()) {
+            List<Entry> rows = entries.stream()
+                    .filter(entry ->
+                            entry.value() != null && entry.application().equals(application))
+                    .toList();
+            for (String profile : profiles(selection, rows)) {
+                List<Entry> group = rows.stream()
+                        .filter(entry -> entry.profile().equals(profile) && !isOrder(entry))
+                        .toList();
+                add(selection.namespace(), group, activation, sources);
             }
         }
-        List<PropertySource<?>> sources = new ArrayList<>();
-        places.values().forEach(group -> add(selection.namespace(), group, sources));
         return sources;
     }
 
-    private static int place(ConfigSelection selection, Entry entry) {
-        int application = selection.applications().indexOf(entry.application());
-        int profile = entry.profile().isEmpty() ? 0 : 1 + selection.profiles().indexOf(entry.profile());
-        return application * (selection.profiles().size() + 1) + profile;
+    /** Returns the order for the rows of one application: no profile, the profiles with a fixed order, the other active ones. */
+    private static Set<String> profiles(ConfigSelection selection, List<Entry> rows) {
+        Set<String> profiles = new LinkedHashSet<>(List.of(""));
+        rows.stream()
+                .filter(PropertySources::isOrder)
+                .flatMap(order -> Arrays.stream(text(order).split(",")))
+                .map(String::strip)
+                .forEach(profiles::add);
+        profiles.addAll(selection.profiles());
+        return profiles;
+    }
+
+    private static boolean isOrder(Entry entry) {
+        return entry.profile().isEmpty() && entry.key().equals(PROFILE_ORDER);
     }
 
     /** Adds the documents in the order of their names, then the single values. */
-    private static void add(String namespace, List<Entry> group, List<PropertySource<?>> sources) {
+    private static void add(
+            String namespace, List<Entry> group, Activation activation, List<MapPropertySource> sources) {
         Map<String, Object> values = new LinkedHashMap<>();
         for (Entry entry : group) {
             if (entry.format().equalsIgnoreCase(VALUE)) {
                 values.put(entry.key(), text(entry));
             } else {
-                sources.addAll(document(namespace, entry));
+                sources.addAll(document(namespace, entry, activation));
             }
         }
         if (!values.isEmpty()) {
             Entry first = group.get(0);
             String name = "corrosion:" + namespace + "/" + first.application()
                     + (first.profile().isEmpty() ? "" : "," + first.profile());
-            sources.add(new MapPropertySource(name, values));
+            sources.add(activation.withoutConditions(new MapPropertySource(name, values), false));
         }
     }
 
-    private static List<PropertySource<?>> document(String namespace, Entry entry) {
+    private static List<MapPropertySource> document(String namespace, Entry entry, Activation activation) {
         String name = "corrosion:" + namespace + "/" + entry.describe();
         try {
-            return loader(entry).load(name, new ByteArrayResource(bytes(entry), name));
+            return loader(entry).load(name, new ByteArrayResource(bytes(entry), name)).stream()
+                    .map(MapPropertySource.class::cast)
+                    .filter(activation::applies)
+                    .map(document -> activation.withoutConditions(document, true))
+                    .toList();
         } catch (IOException | RuntimeException e) {
             throw new CorrosionException(
                     "Failed to parse document " + entry.describe() + " in table config as " + entry.format() + ": "

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -33,6 +34,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -99,6 +101,53 @@ class ConfigTests {
                         "later document",
                         "properties",
                         "2");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void conditionsApplyToTheirDocumentOnly(CapturedOutput output) {
+        Corrosion peer = peer();
+        put(peer, "orders", "", "spring.config.activate.on-profile", "dev");
+        put(peer, "orders", "", "spring.profiles.include", "dev");
+        put(peer, "orders", "", "greeting", "hello");
+        document(peer, "a.properties", "properties", "a=all\n#---\nspring.config.activate.on-profile=dev\na=dev");
+        document(peer, "b.yml", "yaml", """
+                spring.config.activate: {on-profile: 'prod & !dev', on-cloud-platform: heroku}
+                b: heroku
+                ---
+                spring.config.activate.on-cloud-platform: kubernetes
+                b: kubernetes
+                """);
+        ConfigurableApplicationContext app =
+                run("a", "--spring.profiles.active=prod", "--spring.main.cloud-platform=heroku");
+        assertThat(properties(app, "greeting", "a", "b")).containsExactly("hello", "all", "heroku");
+        assertThat(output.getAll())
+                .contains(
+                        "Ignoring the row spring.config.activate.on-profile of corrosion:default/orders",
+                        "spring.profiles.include of corrosion:default/orders has no effect");
+        put(peer, "orders", "", "greeting", "good day");
+        await().untilAsserted(() ->
+                assertThat(properties(app, "greeting", "a", "b")).containsExactly("good day", "all", "heroku"));
+        document(peer, "c.yml", "yaml", "spring.profiles: dev\na: dev");
+        await().until(() -> output.getAll().contains("has replaced spring.profiles"));
+        assertThat(properties(app, "a")).containsExactly("all");
+    }
+
+    @Test
+    void listIsReplacedAsAWholeUnlessOnlyLaterElementsAreSet() {
+        Corrosion peer = peer();
+        document(peer, "a.yml", "yaml", "admins: [ann, bob]\nhosts: [a, b]\nmax-size: 1");
+        put(peer, "orders", "prod", "admins[0]", "cy");
+        put(peer, "orders", "prod", "hosts[1]", "c");
+        put(peer, "orders", "prod", "maxSize", "2");
+        ConfigurableApplicationContext app = run("a", "--spring.profiles.active=prod");
+        Function<String, String[]> list = name ->
+                Binder.get(app.getEnvironment()).bind(name, String[].class).orElseGet(() -> new String[0]);
+        assertThat(list.apply("admins")).containsExactly("cy");
+        assertThat(list.apply("hosts")).containsExactly("a", "c");
+        assertThat(properties(app, "max-size")).containsExactly("2");
+        peer.write(Statement.of("DELETE FROM config"));
+        await().untilAsserted(() -> assertThat(list.apply("admins")).isEmpty());
     }
 
     @ParameterizedTest
