@@ -35,7 +35,17 @@
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
     </dependency>
+    <dependency>
+      <!-- The loaders of properties and YAML, for config import. -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot</artifactId>
+    </dependency>
 
+    <dependency>
+      <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-config</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>dev.corrosion</groupId>
       <artifactId>corrosion-http</artifactId>

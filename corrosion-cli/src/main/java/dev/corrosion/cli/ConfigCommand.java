@@ -3,13 +3,12 @@ package dev.corrosion.cli;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.TextFile;
+import dev.corrosion.cli.ConfigLayout.Place;
 import dev.corrosion.client.CorrosionClient;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import dev.corrosion.client.diagnosis.Finding;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,12 +25,33 @@ import picocli.CommandLine.Parameters;
             ConfigCommand.Set.class,
             ConfigCommand.Remove.class,
             ConfigCommand.ListAll.class,
-            ConfigCommand.Import.class,
+            ConfigImportCommand.class,
             ConfigCommand.Export.class
         })
 final class ConfigCommand {
 
     private static final String WHERE = " WHERE namespace = ? AND application = ? AND profile = ?";
+
+    /** Finds single values that look like a condition but are none. */
+    static List<Finding> findings(CorrosionClient client) {
+        try {
+            return client
+                    .query(Statement.of("SELECT key, application, profile, namespace FROM config"
+                            + " WHERE key LIKE 'spring.config.activate.%' AND value IS NOT NULL LIMIT 10"))
+                    .stream()
+                    .map(row -> new Finding(
+                            Finding.Subject.NODE,
+                            false,
+                            "The row " + row.get(0) + " of table config (application '" + row.get(1)
+                                    + "', profile '" + row.get(2) + "', namespace '" + row.get(3)
+                                    + "') is ignored, and makes earlier versions ignore the whole table."
+                                    + " Import its file again, or remove it with 'corrosion config rm'.",
+                            null))
+                    .toList();
+        } catch (CorrosionException e) {
+            return List.of(); // the table is an application's own, or the token is not for it
+        }
+    }
 
     /** Rows for which a command works. */
     static final class Scope {
@@ -66,12 +86,40 @@ final class ConfigCommand {
             return all;
         }
 
-        Statement put(String key, String value) {
+        String namespace() {
+            return namespace;
+        }
+
+        Place place() {
+            return new Place(application, profile);
+        }
+
+        void requireOneProfile() {
+            if (!profile.matches("[^,|&!()]*")) {
+                throw new CorrosionException(
+                        "--profile takes one name, not '" + profile + "'; repeat the command for each profile");
+            }
+        }
+
+        Statement remove(Place place, String key) {
+            return Statement.of(
+                    "DELETE FROM config" + WHERE + " AND key = ?",
+                    namespace,
+                    place.application(),
+                    place.profile(),
+                    key);
+        }
+
+        Statement put(Place place, String key, String value) {
             return Statement.of(
                     "INSERT INTO config (namespace, application, profile, key, value, format) VALUES (?, ?, ?, ?, ?, 'value')"
                             + " ON CONFLICT (namespace, application, profile, key)"
                             + " DO UPDATE SET value = excluded.value, format = excluded.format",
-                    with(key, value));
+                    namespace,
+                    place.application(),
+                    place.profile(),
+                    key,
+                    value);
         }
     }
 
@@ -112,7 +160,9 @@ final class ConfigCommand {
 
         @Override
         int run(CorrosionClient client) {
-            client.write(scope.put(key, value));
+            scope.requireOneProfile();
+            ConfigDocument.requireEffect("", key, value);
+            client.write(scope.put(scope.place(), key, value));
             return SUCCESS;
         }
     }
@@ -129,8 +179,7 @@ final class ConfigCommand {
 
         @Override
         int run(CorrosionClient client) {
-            long removed = client.write(Statement.of("DELETE FROM config" + WHERE + " AND key = ?", scope.with(key)))
-                    .rowsAffected();
+            long removed = client.write(scope.remove(scope.place(), key)).rowsAffected();
             if (removed == 0) {
                 throw new CorrosionException("there is no value for " + key + "; 'corrosion config list' shows all");
             }
@@ -154,31 +203,6 @@ final class ConfigCommand {
         }
     }
 
-    /** {@code corrosion config import}. */
-    @Command(name = "import", description = "Sets all values of a file, in one transaction.")
-    static final class Import extends AgentCommand {
-
-        @Parameters(paramLabel = "FILE", description = "A .properties, .yaml or .json file.")
-        private Path file = Path.of("");
-
-        @Mixin
-        private final Scope scope = new Scope();
-
-        @Override
-        int run(CorrosionClient client) throws IOException {
-            Map<String, String> values =
-                    ConfigFile.parse(file.toString(), TextFile.read(Files.readAllBytes(file), file.toString()));
-            if (values.isEmpty()) {
-                throw new CorrosionException(file + " has no values");
-            }
-            client.write(values.entrySet().stream()
-                    .map(entry -> scope.put(entry.getKey(), entry.getValue()))
-                    .toArray(Statement[]::new));
-            output.err().println(values.size() + " values set");
-            return SUCCESS;
-        }
-    }
-
     /** {@code corrosion config export}. */
     @Command(name = "export", description = "Prints the values as a .properties file.")
     static final class Export extends AgentCommand {
@@ -188,12 +212,22 @@ final class ConfigCommand {
 
         @Override
         int run(CorrosionClient client) {
-            client.query(Statement.of(
-                            "SELECT key, value FROM config" + WHERE
-                                    + " AND format = 'value' AND value IS NOT NULL ORDER BY key",
-                            scope.with()))
-                    .forEach(row ->
-                            output.out().println(ConfigFile.property(Cells.csv(row.get(0)), Cells.csv(row.get(1)))));
+            List<String> lines = new ArrayList<>();
+            TreeSet<String> omitted = new TreeSet<>();
+            for (Row row : client.query(Statement.of(
+                    "SELECT profile, key, value, lower(format) FROM config"
+                            + " WHERE namespace = ? AND application = ? AND ? IN ('', profile) AND value IS NOT NULL ORDER BY key",
+                    scope.with()))) {
+                if (!scope.profile.equals(row.get(0))) {
+                    omitted.add("profile " + row.get(0) + " (use --profile)");
+                } else if (!"value".equals(row.get(3))) {
+                    omitted.add("document " + row.get(1) + " (use 'config get')");
+                } else {
+                    lines.add(ConfigFile.property(Cells.csv(row.get(1)), Cells.csv(row.get(2))));
+                }
+            }
+            lines.forEach(output.out()::println);
+            omitted.forEach(what -> output.err().println("Not included: " + Terminal.printable(what)));
             return SUCCESS;
         }
     }

@@ -1,86 +1,141 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.TextFile;
 import java.io.IOException;
-import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
-import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.springframework.boot.env.PropertiesPropertySourceLoader;
+import org.springframework.boot.env.PropertySourceLoader;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
 
-/** Properties in files as Spring Boot reads them: nested keys are joined by dots, list items have an index in brackets. */
+/** Reads configuration files with the loaders of Spring Boot, and writes properties for them. */
 final class ConfigFile {
+
+    private static final int MAX_MEGABYTES = 16;
 
     private ConfigFile() {}
 
-    /** @throws CorrosionException if the file cannot be parsed, with the line */
-    static Map<String, String> parse(String name, String text) {
+    /** @throws CorrosionException if the file cannot be parsed, or has a document that the table cannot express */
+    static List<ConfigDocument> read(Path file, Consumer<String> notes) throws IOException {
+        String name = file.toString();
         String lower = name.toLowerCase(Locale.ROOT);
-        if (lower.endsWith(".properties")) {
-            return properties(name, text);
-        } else if (lower.endsWith(".yaml") || lower.endsWith(".yml") || lower.endsWith(".json")) {
-            return yaml(name, text);
+        if (!Files.exists(file)) {
+            throw new CorrosionException(name + " does not exist");
+        } else if (Stream.of(".properties", ".yaml", ".yml", ".json").noneMatch(lower::endsWith)) {
+            throw new CorrosionException(name + " must end with .properties, .yaml, .yml or .json");
+        } else if (Files.size(file) > MAX_MEGABYTES << 20) {
+            throw new CorrosionException(name + " is larger than " + MAX_MEGABYTES + " MB; split it");
         }
-        throw new CorrosionException(name + " must end with .properties, .yaml, .yml or .json");
+        byte[] content = Files.readAllBytes(file);
+        List<Map<String, String>> parsed = lower.endsWith(".properties")
+                ? properties(name, decodeProperties(name, content, notes))
+                : yaml(name, TextFile.read(content, name));
+        return IntStream.range(0, parsed.size())
+                .mapToObj(i -> ConfigDocument.of(
+                        parsed.size() == 1 ? name : name + " (document " + (i + 1) + ")", parsed.get(i)))
+                .toList();
     }
 
-    private static Map<String, String> properties(String name, String text) {
-        Properties properties = new Properties();
+    private static String decodeProperties(String name, byte[] content, Consumer<String> notes) {
         try {
-            properties.load(new StringReader(text));
-        } catch (IOException | IllegalArgumentException e) {
-            throw new CorrosionException(name + " is not a properties file: " + e.getMessage(), e);
+            String text = TextFile.read(content, name);
+            if (text.chars().anyMatch(character -> character > 0x7F)) {
+                notes.accept(name + " is read as Unicode; Spring Boot would read it as ISO 8859-1 by default");
+            }
+            return text;
+        } catch (CorrosionException e) {
+            String text = new String(content, StandardCharsets.ISO_8859_1);
+            if (text.chars()
+                    .anyMatch(character -> Character.isISOControl(character) && !Character.isWhitespace(character))) {
+                throw e;
+            }
+            notes.accept(name + " is not UTF-8 and is read as ISO 8859-1, as Spring Boot does");
+            return text;
         }
-        Map<String, String> values = new LinkedHashMap<>();
-        new TreeSet<>(properties.stringPropertyNames()).forEach(key -> values.put(key, properties.getProperty(key)));
-        return values;
     }
 
-    private static Map<String, String> yaml(String name, String text) {
-        Map<String, String> values = new LinkedHashMap<>();
+    private static List<Map<String, String>> properties(String name, String text) {
+        StringBuilder ascii = new StringBuilder(); // the loader does not read UTF-8
+        boolean afterBackslash = false;
+        for (int i = 0; i < text.length(); i++) {
+            char character = text.charAt(i);
+            if (character <= '~') {
+                ascii.append(character);
+            } else {
+                ascii.append(afterBackslash ? "" : "\\").append(String.format(Locale.ROOT, "u%04x", (int) character));
+            }
+            afterBackslash = character == '\\' && !afterBackslash;
+        }
+        return load(new PropertiesPropertySourceLoader(), "a properties file", name, ascii.toString());
+    }
+
+    private static List<Map<String, String>> yaml(String name, String text) {
+        List<Map<String, String>> documents = load(new YamlPropertySourceLoader(), "valid YAML", name, text);
+        // The loader invents this key for a document that is a text or a list.
+        boolean hasKey = documents.stream()
+                .flatMap(values -> values.keySet().stream())
+                .anyMatch(key -> key.equals("document") || key.startsWith("document["));
+        if (hasKey && !Pattern.compile("document[\"']?\\s*[:\\[]").matcher(text).find()) {
+            throw new CorrosionException(name + " does not consist of keys and values");
+        }
+        return documents;
+    }
+
+    private static List<Map<String, String>> load(
+            PropertySourceLoader loader, String format, String name, String text) {
+        List<PropertySource<?>> sources;
         try {
-            List<Object> documents = new ArrayList<>();
-            new Yaml(new SafeConstructor(new LoaderOptions())).loadAll(text).forEach(documents::add);
-            if (documents.size() > 1) {
-                throw new CorrosionException(
-                        name + " has several documents: import one file for each profile, with --profile");
-            }
-            for (Object document : documents) {
-                if (document instanceof Map<?, ?> map) {
-                    flatten("", map, values);
-                } else if (document != null) {
-                    throw new CorrosionException(name + " does not consist of keys and values");
-                }
-            }
-            return values;
-        } catch (MarkedYAMLException e) {
-            throw new CorrosionException(name + " is not valid YAML: " + e.getMessage(), e);
+            sources = loader.load(name, new ByteArrayResource(text.getBytes(StandardCharsets.UTF_8), name));
+        } catch (IOException | RuntimeException e) {
+            throw new CorrosionException(
+                    name + " is not " + format + ": "
+                            + String.valueOf(e.getMessage()).replaceAll("\\s+", " "),
+                    e);
+        } catch (StackOverflowError e) {
+            throw new CorrosionException(name + " has an anchor that contains itself; remove its alias", e);
         }
+        List<Map<String, String>> documents = new ArrayList<>();
+        for (PropertySource<?> source : sources) {
+            Map<String, String> values = new LinkedHashMap<>();
+            for (String key : ((EnumerablePropertySource<?>) source).getPropertyNames()) {
+                values.put(key, text(name, key, source.getProperty(key)));
+            }
+            documents.add(values);
+        }
+        return documents;
     }
 
-    private static void flatten(String prefix, @Nullable Object value, Map<String, String> values) {
-        if (value instanceof Map<?, ?> map && !map.isEmpty()) {
-            map.forEach((key, item) -> flatten(prefix.isEmpty() ? "" + key : prefix + "." + key, item, values));
-        } else if (value instanceof List<?> list && !list.isEmpty()) {
-            for (int i = 0; i < list.size(); i++) {
-                flatten(prefix + "[" + i + "]", list.get(i), values);
-            }
-        } else {
-            boolean empty = value instanceof Map || value instanceof List;
-            values.put(prefix, value == null || empty ? "" : value.toString());
+    private static String text(String name, String key, @Nullable Object value) {
+        if (value instanceof CharSequence || value instanceof Number || value instanceof Boolean) {
+            return value.toString();
+        } else if (value == null || Map.of().equals(value)) {
+            return "";
         }
+        throw new CorrosionException(name + ": the table holds text, but " + key + " is a "
+                + value.getClass().getSimpleName() + "; remove its tag");
     }
 
     /** Returns a line of a properties file. */
     static String property(String key, String value) {
+        if (key.isEmpty() || "#!".indexOf(key.charAt(0)) >= 0 || key.endsWith("[]") || !key.equals(key.trim())) {
+            throw new CorrosionException("Spring Boot cannot read the key '" + key
+                    + "' from a properties file; use 'corrosion export config'");
+        }
         return escape(key, true) + "=" + escape(value, false);
     }
 
@@ -91,6 +146,8 @@ final class ConfigFile {
             switch (character) {
                 case '\n' -> escaped.append("\\n");
                 case '\r' -> escaped.append("\\r");
+                case '\f' -> escaped.append("\\f");
+                case '\0' -> escaped.append("\\u0000");
                 case '\t' -> escaped.append("\\t");
                 case '\\' -> escaped.append("\\\\");
                 case ' ' -> escaped.append(isKey || i == 0 ? "\\ " : " ");

@@ -46,11 +46,19 @@ final class StatusCommand extends AgentCommand {
 
     private int runOne(CorrosionClient client, NodeStatus status) {
         if (output.isForPeople()) {
-            describe(status, Diagnosis.current(client).findings(status));
+            describe(status, findings(client, status));
         } else {
             output.print(COLUMNS, List.of(row(client, status)));
         }
         return works(status) ? SUCCESS : CorrosionCommand.PROBLEM;
+    }
+
+    private static List<Finding> findings(CorrosionClient client, NodeStatus status) {
+        List<Finding> findings = new ArrayList<>(Diagnosis.current(client).findings(status));
+        if (works(status) && status.tables().contains("config")) {
+            findings.addAll(ConfigCommand.findings(client));
+        }
+        return findings;
     }
 
     /** Troubles of other members and of services do not change the exit code. */
@@ -143,9 +151,8 @@ final class StatusCommand extends AgentCommand {
     }
 
     private static Row row(CorrosionClient client, NodeStatus status) {
-        List<String> details = Diagnosis.current(client).findings(status).stream()
-                .map(Finding::text)
-                .toList();
+        List<String> details =
+                findings(client, status).stream().map(Finding::text).toList();
         String summary = !works(status) ? "PROBLEM" : details.isEmpty() ? "ok" : "warning";
         return Row.of(COLUMNS, status.name(), Durations.address(status.address()), summary, String.join("; ", details));
     }

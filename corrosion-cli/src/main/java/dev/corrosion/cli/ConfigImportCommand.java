@@ -1,0 +1,180 @@
+package dev.corrosion.cli;
+
+import dev.corrosion.CorrosionException;
+import dev.corrosion.Row;
+import dev.corrosion.Statement;
+import dev.corrosion.cli.ConfigLayout.Place;
+import dev.corrosion.cli.ConfigLayout.Source;
+import dev.corrosion.client.CorrosionClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code corrosion config import}. */
+@Command(name = "import", description = "Sets all values of a file or of a Config Server's folder, in one transaction.")
+final class ConfigImportCommand extends AgentCommand {
+
+    private static final int NAMED_ROWS = 10;
+
+    @Parameters(paramLabel = "FILE", description = "A .properties, .yaml or .json file, or a folder.")
+    private Path file = Path.of("");
+
+    @Mixin
+    private final ConfigCommand.Scope scope = new ConfigCommand.Scope();
+
+    @Option(names = "--dry-run", description = "Print the difference and change nothing.")
+    private boolean dryRun;
+
+    @Option(
+            names = "--prune",
+            negatable = true,
+            description = "Remove the other rows of the imported applications. Default: for a folder, not for a file")
+    private @Nullable Boolean prune;
+
+    @Option(
+            names = "--profiles",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Endings of file names in a folder that are profiles. Default: inferred from the folder")
+    private @Nullable List<String> profiles;
+
+    private record Key(Place place, String name) {
+
+        String describe() {
+            return place.application() + (place.profile().isEmpty() ? "" : "," + place.profile()) + "/" + name;
+        }
+    }
+
+    @Override
+    int run(CorrosionClient client) throws IOException {
+        boolean isFolder = Files.isDirectory(file);
+        ConfigLayout layout = new ConfigLayout(isFolder ? folder() : singleFile());
+        Map<Key, String> wanted = new LinkedHashMap<>();
+        layout.rows()
+                .forEach((place, values) -> values.forEach((key, value) -> wanted.put(new Key(place, key), value)));
+        if (wanted.isEmpty()) {
+            throw new CorrosionException(file + " has no values");
+        }
+        Map<Key, Row> present = present(client);
+        List<String> applications = layout.applications();
+        boolean prunes = prune == null ? isFolder : prune;
+        List<Key> removed = new ArrayList<>();
+        List<Key> kept = new ArrayList<>();
+        List<Key> ofOthers = new ArrayList<>();
+        for (Key key : present.keySet()) {
+            if (!applications.contains(key.place().application())) {
+                ofOthers.add(key);
+            } else if (!wanted.containsKey(key)) {
+                boolean goes =
+                        prunes || layout.covers(key.place(), key.name()) || ConfigDocument.isCondition(key.name());
+                (goes ? removed : kept).add(key);
+            }
+        }
+        if (dryRun) {
+            printDifference(present, removed, wanted);
+            note("Nothing was written (--dry-run)");
+        } else {
+            write(client, removed, wanted);
+            if (!removed.isEmpty()) {
+                printDifference(present, removed, Map.of());
+            }
+            note(wanted.size() + " values set" + (removed.isEmpty() ? "" : ", " + removed.size() + " removed"));
+        }
+        note("Rows that are not in " + file + " still apply; --prune removes them", kept);
+        note("Rows of applications without a file stay", isFolder ? ofOthers : List.of());
+        note(
+                "Values with {cipher} stay encrypted, so the applications need the key (encrypt.*)",
+                wanted.entrySet().stream()
+                        .filter(row -> row.getValue().startsWith("{cipher}"))
+                        .map(Map.Entry::getKey)
+                        .toList());
+        return SUCCESS;
+    }
+
+    private List<Source> singleFile() throws IOException {
+        if (profiles != null) {
+            throw new CorrosionException("--profiles is for a folder; the profile of a file is given with --profile");
+        }
+        scope.requireOneProfile();
+        return List.of(new Source(scope.place(), ConfigFile.read(file, this::note)));
+    }
+
+    private List<Source> folder() throws IOException {
+        if (!scope.place().equals(new Place(ConfigLayout.SHARED, ""))) {
+            throw new CorrosionException(
+                    "--application and --profile are for a single file; in a folder, name the files APPLICATION-PROFILE.yml");
+        }
+        return ConfigFolder.read(file, profiles, this::note);
+    }
+
+    private Map<Key, Row> present(CorrosionClient client) {
+        Map<Key, Row> present = new LinkedHashMap<>();
+        for (Row row : client.query(Statement.of(
+                "SELECT application, profile, key, value, format FROM config WHERE namespace = ? AND ? IN ('', profile) ORDER BY 1, 2, 3",
+                scope.namespace(),
+                scope.place().profile()))) {
+            present.put(new Key(new Place(Cells.csv(row.get(0)), Cells.csv(row.get(1))), Cells.csv(row.get(2))), row);
+        }
+        return present;
+    }
+
+    private void write(CorrosionClient client, List<Key> removed, Map<Key, String> wanted) {
+        List<Statement> statements = new ArrayList<>();
+        removed.forEach(key -> statements.add(scope.remove(key.place(), key.name())));
+        wanted.forEach((key, value) -> statements.add(scope.put(key.place(), key.name(), value)));
+        client.write(statements.toArray(Statement[]::new));
+    }
+
+    private void printDifference(Map<Key, Row> present, List<Key> removed, Map<Key, String> wanted) {
+        List<String> columns = List.of("change", "application", "profile", "key", "value");
+        List<Row> lines = new ArrayList<>();
+        for (Key key : Stream.concat(removed.stream(), wanted.keySet().stream()).toList()) {
+            Row old = present.get(key);
+            String value = wanted.get(key);
+            if (old != null && value != null && value.equals(old.get("value")) && "value".equals(old.get("format"))) {
+                continue;
+            }
+            if (old != null) {
+                lines.add(line(columns, "-", key, old.get("value")));
+            }
+            if (value != null) {
+                lines.add(line(columns, "+", key, value));
+            }
+        }
+        if (output.isForPeople()) { // not as a table, which would cut long values
+            lines.forEach(line -> output.out()
+                    .println(Terminal.printable(
+                            line.get(0) + " " + line.get(1) + ("".equals(line.get(2)) ? "" : "," + line.get(2)) + "/"
+                                    + line.get(3) + "=" + line.get(4))));
+        } else {
+            output.print(columns, lines);
+        }
+    }
+
+    private static Row line(List<String> columns, String change, Key key, @Nullable Object value) {
+        return Row.of(columns, change, key.place().application(), key.place().profile(), key.name(), value);
+    }
+
+    private void note(String text, List<Key> keys) {
+        if (!keys.isEmpty()) {
+            note(text + ": "
+                    + keys.stream().limit(NAMED_ROWS).map(Key::describe).collect(Collectors.joining(" "))
+                    + (keys.size() > NAMED_ROWS ? " and " + (keys.size() - NAMED_ROWS) + " more" : ""));
+        }
+    }
+
+    private void note(String text) {
+        output.err().println(Terminal.printable(text));
+    }
+}
