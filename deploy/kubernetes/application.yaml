@@ -45,6 +45,7 @@ spec:
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001                # makes the volume writable
+        fsGroupChangePolicy: OnRootMismatch   # files on a persistent volume keep their modes
         seccompProfile:
           type: RuntimeDefault
       containers:

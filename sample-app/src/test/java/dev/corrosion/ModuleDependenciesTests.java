@@ -30,10 +30,16 @@ class ModuleDependenciesTests {
 
     /** Packages and classes of other modules by module. A module is named after its package below {@code dev.corrosion}. */
     private static final Map<String, Set<String>> ALLOWED = Map.ofEntries(
-            Map.entry("client", Set.of("dev.corrosion.sql.SqlValues")),
+            Map.entry(
+                    "client",
+                    Set.of(
+                            "dev.corrosion.store.BackupChecksum",
+                            "dev.corrosion.store.FileMode",
+                            "dev.corrosion.sql.SqlValues")),
             Map.entry(
                     "spring",
                     Set.of(
+                            "dev.corrosion.store.FileMode",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.client",
                             "dev.corrosion.client.protocol.SessionCodec",
@@ -44,6 +50,7 @@ class ModuleDependenciesTests {
             Map.entry(
                     "http",
                     Set.of(
+                            "dev.corrosion.store.FileMode",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.memory",
                             "dev.corrosion.client.protocol",
@@ -56,6 +63,7 @@ class ModuleDependenciesTests {
             Map.entry(
                     "discovery",
                     Set.of(
+                            "dev.corrosion.store.FileMode",
                             "dev.corrosion.client",
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.autoconfigure",
@@ -100,6 +108,8 @@ class ModuleDependenciesTests {
             Map.entry(
                     "cli",
                     Set.of(
+                            "dev.corrosion.store.BackupChecksum",
+                            "dev.corrosion.store.FileMode",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.client",
                             "dev.corrosion.sql.SqlValues",

@@ -4,6 +4,8 @@ import dev.corrosion.Backup;
 import dev.corrosion.BackupProgress;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.client.protocol.Operation.BackupPart;
+import dev.corrosion.store.BackupChecksum;
+import dev.corrosion.store.FileMode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -36,7 +38,7 @@ final class BackupFile implements AutoCloseable {
         this.target = target;
         this.partial = target.resolveSibling(target.getFileName() + ".partial-" + UUID.randomUUID());
         this.progress = progress;
-        this.channel = FileChannel.open(partial, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        this.channel = FileMode.openPrivate(partial, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         this.out = new DigestOutputStream(Channels.newOutputStream(channel), sha256());
     }
 
@@ -88,6 +90,9 @@ final class BackupFile implements AutoCloseable {
             String actual = HexFormat.of().formatHex(out.getMessageDigest().digest());
             if (!actual.equals(sha256)) {
                 throw new CorrosionException("no backup was written: it arrived incomplete or damaged; repeat it");
+            }
+            if (!BackupChecksum.isPresent(partial)) { // from an agent of an earlier version
+                BackupChecksum.add(partial);
             }
             channel.force(true);
             channel.close();

@@ -1,6 +1,7 @@
 package dev.corrosion.crdt;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.store.FileMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -92,7 +93,8 @@ final class ActorFile implements AutoCloseable {
 
     /** Opens the file for a database. The content is on disk when this returns. */
     static ActorFile open(Path database, Content content) throws IOException {
-        FileChannel channel = FileChannel.open(beside(database), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel channel =
+                FileMode.openPrivate(beside(database), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         ActorFile file = new ActorFile(channel, content);
         try {
             file.write(content, true);

@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -50,11 +51,21 @@ public final class DatabaseBackup {
      */
     static void copy(Connection connection, Path target, CopyProgress progress, long expected) throws SQLException {
         report(connection, target, progress, expected);
-        try (PreparedStatement vacuum = connection.prepareStatement("VACUUM INTO ?")) {
-            vacuum.setString(1, target.toString());
-            vacuum.execute();
+        try {
+            vacuumInto(connection, target);
         } finally {
             ProgressHandler.clearHandler(connection);
+        }
+    }
+
+    /** Writes a copy that only its owner can read. */
+    static void vacuumInto(Connection connection, Path target) throws SQLException {
+        try (PreparedStatement vacuum = connection.prepareStatement("VACUUM INTO ?")) {
+            FileMode.createPrivate(target);
+            vacuum.setString(1, target.toString());
+            vacuum.execute();
+        } catch (IOException e) {
+            throw new SQLException("cannot create the copy: " + e, e);
         }
     }
 

@@ -54,7 +54,7 @@ public final class DatabaseLock implements AutoCloseable {
     }
 
     private static RenewableFileLock open(Path database, String suffix) throws IOException {
-        FileChannel channel = FileChannel.open(
+        FileChannel channel = FileMode.openPrivate(
                 database.resolveSibling(database.getFileName() + suffix),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE);

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
@@ -67,10 +66,7 @@ final class FileLossHandler {
             number++;
         }
         Path copy = savedFile(file, number);
-        try (PreparedStatement vacuum = writer.prepareStatement("VACUUM INTO ?")) {
-            vacuum.setString(1, copy.toString());
-            vacuum.execute();
-        }
+        DatabaseBackup.vacuumInto(writer, copy);
         return copy;
     }
 

@@ -84,6 +84,7 @@ final class SqliteDatabase implements Database {
         FileGuard files = FileGuard.NONE;
         boolean opened = false;
         try {
+            FileMode.createPrivate(real); // SQLite gives the mode of this file to the WAL and its index
             connection = ConnectionFactory.openWriter(real, options.synchronous());
             SqliteVersion.warnings(connection).forEach(log::warn);
             if (options.synchronous() != Synchronous.FULL) {
@@ -99,7 +100,7 @@ final class SqliteDatabase implements Database {
         } catch (SQLException e) {
             throw new CorrosionException("cannot prepare the database " + real + ": " + SqlErrors.explain(e), e);
         } catch (IOException e) {
-            throw new CorrosionException("cannot open the WAL of the database " + real + ": " + e, e);
+            throw new CorrosionException("cannot open the database " + real + " or its WAL: " + e, e);
         } finally {
             if (!opened) {
                 abandon(connection, wal, files, lock);

@@ -56,6 +56,7 @@ final class Utf16Conversion {
                 throw new IOException(original + " already exists, and the old file needs this name: move it away");
             }
             Files.deleteIfExists(converted);
+            FileMode.createPrivate(converted);
             try (Connection from = DriverManager.getConnection("jdbc:sqlite:" + file);
                     Connection to = DriverManager.getConnection("jdbc:sqlite:" + converted)) {
                 new Utf16Conversion(from, to).copy();
@@ -63,6 +64,7 @@ final class Utf16Conversion {
             try (FileChannel channel = FileChannel.open(converted, StandardOpenOption.WRITE)) {
                 channel.force(true);
             }
+            FileMode.of(file).grant(converted);
             Files.createLink(original, file); // keeps a complete database under the old name at any time
             Files.move(converted, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             log.warn(

@@ -169,6 +169,7 @@ class FilesInUseTest {
 
     /** Requires these rows in the saved file; it may also contain a write that was rejected. */
     private void requireSaved(long... values) throws IOException {
+        assertThat(FileMode.of(file.resolveSibling("app.db.saved-1"))).isEqualTo(FileMode.PRIVATE);
         Files.move(file.resolveSibling("app.db.saved-1"), file, StandardCopyOption.REPLACE_EXISTING);
         try (TestDatabase test = new TestDatabase(file)) {
             assertThat(test.values()).containsAll(LongStream.of(values).boxed().toList());

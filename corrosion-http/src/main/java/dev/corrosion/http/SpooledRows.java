@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.store.FileMode;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -82,7 +83,7 @@ final class SpooledRows implements AutoCloseable {
     private DataOutputStream open() throws IOException {
         Path beside = database.get();
         limit = Math.min(MAX_TOTAL_BYTES, Files.getFileStore(beside).getUsableSpace() / 2);
-        file = FileChannel.open(
+        file = FileMode.openPrivate(
                 beside.resolveSibling("result-" + UUID.randomUUID()),
                 StandardOpenOption.CREATE_NEW,
                 StandardOpenOption.READ,

@@ -3,6 +3,7 @@ package dev.corrosion.node.snapshot;
 import dev.corrosion.Backup;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.node.runtime.Futures;
+import dev.corrosion.store.BackupChecksum;
 import dev.corrosion.store.CopyProgress;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseBackup;
@@ -64,6 +65,7 @@ public final class BackupWriter {
                     throw new CorrosionException(
                             "no backup was written: the copy is damaged, and the database may be, too: " + damage);
                 }
+                BackupChecksum.add(copy);
                 force(copy);
                 publish(copy, file);
                 force(directory);

@@ -6,6 +6,7 @@ import dev.corrosion.protocol.ProtocolException;
 import dev.corrosion.protocol.SnapshotChunk;
 import dev.corrosion.protocol.SnapshotHeader;
 import dev.corrosion.protocol.SnapshotRequest;
+import dev.corrosion.store.FileMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -97,7 +98,7 @@ final class SnapshotDownload {
             throw new ProtocolException("received more bytes of a snapshot than announced");
         }
         ByteBuffer inflated = ByteBuffer.wrap(inflate(chunk));
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = FileMode.openPrivate(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             while (inflated.hasRemaining()) {
                 channel.write(inflated, received + inflated.position());
             }

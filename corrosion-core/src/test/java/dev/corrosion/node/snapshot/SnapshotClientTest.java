@@ -15,6 +15,7 @@ import dev.corrosion.protocol.SnapshotHeader;
 import dev.corrosion.protocol.SnapshotRequest;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.FileMode;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
@@ -24,6 +25,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -123,8 +125,12 @@ class SnapshotClientTest {
                 peer -> trusted,
                 file -> {
                     try {
+                        if (FileMode.isSupported(file)) {
+                            assertThat(Files.getPosixFilePermissions(file))
+                                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+                        }
                         installed.complete(SnapshotFiles.hash(file));
-                    } catch (IOException e) {
+                    } catch (IOException | AssertionError e) {
                         installed.completeExceptionally(e);
                     }
                     return CompletableFuture.completedFuture(new LocalChangesTransfer.Result(0, 0));

@@ -3,6 +3,7 @@ package dev.corrosion.discovery.foreign;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.discovery.foreign.ServiceColumns.Values;
 import dev.corrosion.spring.StandardJsonParser;
+import dev.corrosion.store.FileMode;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -139,7 +140,7 @@ final class RegistrationFiles {
             if (json == null) {
                 Files.deleteIfExists(directory.resolve(name));
             } else {
-                Files.createDirectories(directory);
+                FileMode.createPrivateDirectory(directory);
                 // Only its owner can read a temporary file. Headers of checks may be secret.
                 Path temporary = Files.createTempFile(directory, "new-", null);
                 try {

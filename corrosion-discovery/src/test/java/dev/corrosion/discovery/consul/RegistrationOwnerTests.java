@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.store.FileMode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.http.HttpResponse;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -83,7 +85,12 @@ class RegistrationOwnerTests {
     @Test
     void adoptsRowsOfVersionWithoutFiles() throws Exception {
         agent.close();
-        FileSystemUtils.deleteRecursively(directory.resolve("data.db-registrations"));
+        Path registrations = directory.resolve("data.db-registrations");
+        if (FileMode.isSupported(registrations)) {
+            assertThat(Files.getPosixFilePermissions(registrations))
+                    .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        }
+        FileSystemUtils.deleteRecursively(registrations);
         restart();
         restart("DELETE FROM services");
         assertThat(column("SELECT port FROM services")).containsExactly("80");

@@ -132,6 +132,9 @@ final class BackupDirectory {
         }
         try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, "corrosion-*" + PARTIAL + "*")) {
             for (Path partial : left) {
+                if (!Files.isDirectory(partial)) {
+                    continue; // a download of the command line, which does not take the lock
+                }
                 try (DirectoryStream<Path> content = Files.newDirectoryStream(partial)) {
                     for (Path file : content) {
                         Files.deleteIfExists(file);

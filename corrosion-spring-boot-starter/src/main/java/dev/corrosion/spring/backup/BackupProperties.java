@@ -1,9 +1,11 @@
 package dev.corrosion.spring.backup;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.store.FileMode;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.scheduling.support.CronExpression;
@@ -15,17 +17,26 @@ import org.springframework.scheduling.support.CronExpression;
  * @param cron Times of backups: second, minute, hour, day, month and weekday, or @hourly, @daily or @weekly, in the time zone of
  *     the JVM. A backup that was missed is made at the next start. "-" for backups on request only.
  * @param keep Number of backups to keep. Older ones are deleted after a new one was written and verified.
+ * @param fileMode Permissions of new backups, such as 0640 to let the group read them. In YAML, put the value in quotes.
  */
 @ConfigurationProperties("corrosion.backup")
 public record BackupProperties(
         @Nullable Path directory,
         @DefaultValue("0 0 3 * * *") String cron,
-        @DefaultValue("7") int keep) {
+        @DefaultValue("7") int keep,
+        @DefaultValue("0600") String fileMode) {
 
     /** Value of {@code cron} that disables the schedule, as for {@code @Scheduled}. */
     private static final String DISABLED = "-";
 
+    @ConstructorBinding
     public BackupProperties {
+        try {
+            FileMode.parse(fileMode);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidConfigurationPropertyValueException(
+                    "corrosion.backup.file-mode", fileMode, e.getMessage() + ". In YAML, put it in quotes.");
+        }
         if (keep < 1) {
             throw new InvalidConfigurationPropertyValueException(
                     "corrosion.backup.keep", keep, "It must be at least 1.");
@@ -38,6 +49,11 @@ public record BackupProperties(
         }
     }
 
+    /** Creates properties for backups that only their owner can read. */
+    public BackupProperties(@Nullable Path directory, String cron, int keep) {
+        this(directory, cron, keep, "0600");
+    }
+
     Path requireDirectory() {
         if (directory == null) {
             throw new CorrosionException("corrosion.backup.directory is not set");
@@ -45,7 +61,8 @@ public record BackupProperties(
         return directory;
     }
 
-    @Nullable CronExpression times() {
+    @Nullable
+    CronExpression times() {
         return cron.equals(DISABLED) ? null : CronExpression.parse(cron);
     }
 }

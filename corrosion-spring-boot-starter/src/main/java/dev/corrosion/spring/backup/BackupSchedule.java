@@ -1,7 +1,9 @@
 package dev.corrosion.spring.backup;
 
+import dev.corrosion.Backup;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.store.FileMode;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Clock;
@@ -36,6 +38,7 @@ public final class BackupSchedule implements SmartLifecycle {
     private final BackupDirectory directory;
     private final @Nullable CronExpression times;
     private final int kept;
+    private final FileMode mode;
     private final boolean hasSeeds;
     private final Clock clock;
     private volatile @Nullable ScheduledExecutorService executor;
@@ -51,6 +54,7 @@ public final class BackupSchedule implements SmartLifecycle {
         this.directory = new BackupDirectory(properties.requireDirectory());
         this.times = properties.times();
         this.kept = properties.keep();
+        this.mode = FileMode.parse(properties.fileMode());
         this.hasSeeds = hasSeeds;
         this.clock = clock;
     }
@@ -127,14 +131,16 @@ public final class BackupSchedule implements SmartLifecycle {
             Instant due = next(directory.list());
             if (wanted || (due != null && !due.isAfter(clock.instant()))) {
                 runningPercent = 0;
-                corrosion.backup(
+                Backup backup = corrosion.backup(
                         directory.file(clock.instant()),
                         (written, expected) -> runningPercent =
                                 (int) Math.min(PERCENT, expected == 0 ? 0 : written * PERCENT / expected));
                 directory.clean(kept);
+                mode.grant(backup.file());
             }
         } catch (IOException e) {
-            throw new CorrosionException("cannot delete old backups in " + directory.path() + ": " + e, e);
+            throw new CorrosionException(
+                    "cannot delete old backups or set the mode of the new one in " + directory.path() + ": " + e, e);
         } finally {
             runningPercent = null;
         }

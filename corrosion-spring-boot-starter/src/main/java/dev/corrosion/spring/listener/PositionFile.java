@@ -1,6 +1,7 @@
 package dev.corrosion.spring.listener;
 
 import dev.corrosion.SubscriptionOptions.Position;
+import dev.corrosion.store.FileMode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -31,7 +32,8 @@ final class PositionFile {
     }
 
     /** Returns the stored position, or null if there is none. */
-    @Nullable Position read() {
+    @Nullable
+    Position read() {
         try {
             byte[] content = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
             if (content.length != BYTES) {
@@ -60,6 +62,7 @@ final class PositionFile {
                 .array();
         RandomAccessFile target = open;
         if (target == null) {
+            FileMode.createPrivate(file);
             target = new RandomAccessFile(file.toFile(), "rw");
             open = target;
             if (target.length() > BYTES) {

@@ -11,6 +11,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,13 +19,18 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
 @NullUnmarked
 class BackupScheduleTests {
@@ -179,5 +185,25 @@ class BackupScheduleTests {
                 .isInstanceOf(InvalidConfigurationPropertyValueException.class)
                 .hasMessageContaining("corrosion.backup.cron");
         assertThatThrownBy(() -> new BackupProperties(backups, DAILY, 0)).hasMessageContaining("corrosion.backup.keep");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void makesPrivateBackupsUnlessAnotherModeIsSet() throws IOException {
+        schedule(node, 7, false).check();
+        Path download = Files.createFile(backups.resolve("corrosion-1.db.partial-1"));
+        Instant later = now.plus(Duration.ofDays(2));
+        BackupProperties shared = new Binder(new MapConfigurationPropertySource(
+                        Map.of("b.directory", backups.toString(), "b.file-mode", "0640")))
+                .bindOrCreate("b", BackupProperties.class);
+        new BackupSchedule(node, shared, false, Clock.fixed(later, ZoneOffset.UTC)).check();
+
+        BackupDirectory files = new BackupDirectory(backups);
+        assertThat(Files.getPosixFilePermissions(files.file(now)))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(Files.getPosixFilePermissions(files.file(later)))
+                .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+        assertThat(download).exists();
+        assertThatThrownBy(() -> new BackupProperties(backups, DAILY, 7, "416")).hasMessageContaining("in quotes");
     }
 }

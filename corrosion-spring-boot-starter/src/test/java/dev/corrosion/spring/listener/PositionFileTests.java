@@ -3,6 +3,7 @@ package dev.corrosion.spring.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.SubscriptionOptions.Position;
+import dev.corrosion.store.FileMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,10 @@ class PositionFileTests {
         file.close();
 
         assertThat(new PositionFile(database, "cache").read()).isEqualTo(new Position(subscription, 3));
+        if (FileMode.isSupported(database)) {
+            assertThat(Files.getPosixFilePermissions(database.resolveSibling("corrosion.db-listener-cache")))
+                    .isEqualTo(FileMode.PRIVATE.permissions());
+        }
     }
 
     @Test
