@@ -3,12 +3,15 @@ package dev.corrosion.cli;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.cli.template.TemplateTask;
 import dev.corrosion.client.CorrosionClient;
-import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "",
             "  upstream orders {",
             "  {% for i in services(\"orders\") %}",
-            "    server {{ i.host }}:{{ i.port }};",
+            "    server {{ i.address }};",
             "  {% endfor %}",
             "  }",
             "",
@@ -33,6 +36,8 @@ import picocli.CommandLine.Parameters;
             "paths are replaced by _. {{ value | raw }} writes a value as it is."
         })
 final class TemplateCommand implements Callable<Integer> {
+
+    private static final long STOP_SECONDS = 5;
 
     @Parameters(
             arity = "1..*",
@@ -43,49 +48,52 @@ final class TemplateCommand implements Callable<Integer> {
     @Option(names = "--once", description = "Render the files and end.")
     private boolean once;
 
+    @Option(
+            names = "--command-timeout",
+            paramLabel = "SECONDS",
+            description =
+                    "Time after which a command is killed and counts as failed; 0 for none. Default: ${DEFAULT-VALUE}.")
+    private int timeout = TemplateTask.COMMAND_TIMEOUT_SECONDS;
+
     @Mixin
     private final AgentOptions agent = new AgentOptions();
 
     @Override
     public Integer call() throws Exception {
+        if (timeout < 0) {
+            throw new CorrosionException("--command-timeout must not be negative");
+        }
         List<TemplateTask> tasks = templates.stream().map(TemplateTask::parse).toList();
         try (CorrosionClient client = once ? agent.connect() : agent.connectForLong()) {
             return once ? renderOnce(tasks, client) : follow(tasks, client);
         }
     }
 
-    private static int renderOnce(List<TemplateTask> tasks, CorrosionClient client) throws Exception {
+    private int renderOnce(List<TemplateTask> tasks, CorrosionClient client) throws Exception {
         boolean succeeded = true;
         for (TemplateTask task : tasks) {
-            succeeded &= task.renderOnce(client);
+            succeeded &= task.renderOnce(client, Duration.ofSeconds(timeout));
         }
         return succeeded ? AgentCommand.SUCCESS : AgentCommand.FAILURE;
     }
 
     /** Follows each template on a thread of its own, and ends if one of them cannot be rendered at the start. */
-    private static int follow(List<TemplateTask> tasks, CorrosionClient client) {
-        CompletableFuture<Void> failure = new CompletableFuture<>();
-        for (TemplateTask task : tasks) {
-            Thread thread = new Thread(
-                    () -> {
-                        try {
-                            task.follow(client);
-                        } catch (IOException | InterruptedException | RuntimeException e) {
-                            failure.completeExceptionally(e);
-                        }
-                    },
-                    "template " + task.target());
-            thread.setDaemon(true);
-            thread.start();
-        }
+    private int follow(List<TemplateTask> tasks, CorrosionClient client) throws Exception {
+        ExecutorService threads = Executors.newFixedThreadPool(tasks.size());
+        CompletionService<Integer> ended = new ExecutorCompletionService<>(threads);
         try {
-            failure.join();
-            return AgentCommand.SUCCESS;
-        } catch (CompletionException e) {
-            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            throw cause instanceof CorrosionException known
-                    ? known
-                    : new CorrosionException(String.valueOf(cause.getMessage()), cause);
+            for (TemplateTask task : tasks) {
+                var unused = ended.submit(() -> {
+                    task.follow(client, Duration.ofSeconds(timeout));
+                    return AgentCommand.SUCCESS;
+                });
+            }
+            return ended.take().get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
+        } finally {
+            threads.shutdownNow();
+            threads.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
         }
     }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 @NullUnmarked
@@ -109,5 +110,126 @@ class TemplateTests {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(target)))
                 .isEqualTo("rw-r-----");
         command.interrupt();
+        command.join();
+    }
+
+    @Test
+    void rendersTemplateOfManualWithAllKindsOfHosts() throws IOException {
+        String manual = Files.readString(Path.of("..", "docs", "command-line.md"));
+        int from = manual.indexOf("upstream orders {");
+        register("1", "127.0.0.2");
+        register("2", "::1");
+        register("3", "[::1]");
+        register("4", "localhost");
+
+        render(manual.substring(from, manual.indexOf("```", from)), "a.conf");
+
+        assertThat(target).hasContent("""
+                upstream orders {
+                  server 127.0.0.2:80;
+                  server [::1]:80;
+                  server [::1]:80;
+                  server localhost:80;
+                }
+                """);
+    }
+
+    @Test
+    void keepsOwnerGroupAndMode() throws IOException {
+        render("a longer text", "a.conf");
+        if (TestFiles.isRoot()) {
+            TestFiles.setOwner(target, 10001, 10002);
+        }
+        String owner = TestFiles.owner(target);
+        TestFiles.setMode(target, "r--r-----");
+
+        render("new", "a.conf");
+
+        assertThat(target).hasContent("new");
+        assertThat(TestFiles.owner(target)).isEqualTo(owner);
+        assertThat(TestFiles.mode(target)).isEqualTo("r--r-----");
+        assertThat(directory).isDirectoryNotContaining("glob:**/.a.conf*");
+    }
+
+    @Test
+    void writesThroughLinksAndToFilesOnly() throws IOException {
+        Path real = Files.createDirectory(directory.resolve("available")).resolve("a.conf");
+        Files.createSymbolicLink(directory.resolve("a.conf"), Path.of("available/a.conf"));
+        for (String text : new String[] {"created", "replaced"}) {
+            render(text, "a.conf");
+            assertThat(target).isSymbolicLink();
+            assertThat(real).hasContent(text);
+        }
+
+        Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
+        assertThat(render("x", "loop").err()).contains("not a regular file");
+        assertThat(render("x", "available").err()).contains("not a regular file");
+        assertThat(render("x", "missing/a.conf").err()).contains("create the directory");
+    }
+
+    /** Returns a task whose command counts its runs, and succeeds from the second one on. */
+    private String failingOnce(String failure) throws IOException {
+        Files.writeString(template, UPSTREAM);
+        return template + ":" + target + ":cd " + directory + "; echo >> runs; [ $(wc -l < runs) -gt 1 ] || " + failure;
+    }
+
+    private void awaitRuns(int runs) {
+        await().untilAsserted(() -> assertThat(directory.resolve("runs")).hasSize(runs));
+    }
+
+    private void whileFollowing(String task, Executable test) throws Throwable {
+        Thread command = new Thread(() -> agent.run("template", task));
+        command.setDaemon(true);
+        command.start();
+        try {
+            test.execute();
+        } finally {
+            command.interrupt();
+            command.join();
+        }
+    }
+
+    @Test
+    void repeatsFailedCommandInNextRun() throws IOException {
+        String task = failingOnce("false");
+
+        assertThat(agent.run("template", "--once", task).status()).isEqualTo(1);
+        assertThat(agent.run("template", "--once", task).status()).isZero();
+        assertThat(agent.run("template", "--once", task).status()).isZero();
+
+        assertThat(directory.resolve("runs")).hasSize(2);
+    }
+
+    @Test
+    void repeatsFailedCommandWithoutChangeOfData() throws Throwable {
+        whileFollowing(failingOnce("false"), () -> awaitRuns(2));
+    }
+
+    @Test
+    void runsCommandThatWasDueBeforeRestart() throws Throwable {
+        String task = failingOnce("exec sleep 3600");
+        whileFollowing(task, () -> awaitRuns(1));
+        whileFollowing(task, () -> awaitRuns(2));
+    }
+
+    @Test
+    void repeatsFailedRenderingWithoutChangeOfData() throws Throwable {
+        whileFollowing(failingOnce("{ echo '{% for %}' > nginx.peb; false; }"), () -> {
+            awaitRuns(2); // follows an attempt with the invalid template
+            Files.writeString(template, "mended");
+            await().untilAsserted(() -> assertThat(target).hasContent("mended"));
+        });
+    }
+
+    @Test
+    void endsHangingCommandWithItsChildren() throws IOException {
+        String seconds = "3600." + ProcessHandle.current().pid();
+        String task = failingOnce("{ sleep " + seconds + "; true; }");
+
+        assertThat(agent.run("template", "--once", "--command-timeout=1", task).status())
+                .isEqualTo(1);
+
+        await().until(() -> ProcessHandle.allProcesses()
+                .noneMatch(process -> process.info().commandLine().orElse("").endsWith("sleep " + seconds)));
     }
 }

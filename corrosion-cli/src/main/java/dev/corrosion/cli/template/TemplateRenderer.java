@@ -19,8 +19,9 @@ import java.util.Map;
 /** Renders a template, whose syntax is that of Pebble and close to Jinja and Twig. */
 final class TemplateRenderer {
 
-    private static final String SERVICES =
-            "SELECT * FROM healthy_instances WHERE namespace = 'default' AND service = ? ORDER BY instance_id";
+    private static final String SERVICES = """
+            SELECT *, iif(host LIKE '%:%' AND host NOT LIKE '[%', '[' || host || ']', host) || ':' || port AS address
+            FROM healthy_instances WHERE namespace = 'default' AND service = ? ORDER BY instance_id""";
 
     private final Path source;
     private final PebbleEngine engine;
@@ -33,7 +34,7 @@ final class TemplateRenderer {
                 .loader(new StringLoader())
                 .cacheActive(false)
                 .strictVariables(true)
-                .newLineTrimming(true)
+                .newLineTrimming(false)
                 .extension(new AbstractExtension() {
                     @Override
                     public Map<String, Function> getFunctions() {
@@ -53,7 +54,7 @@ final class TemplateRenderer {
         String text = TextFile.read(Files.readAllBytes(source), source.toString());
         StringWriter rendered = new StringWriter();
         try {
-            engine.getTemplate(text).evaluate(rendered);
+            engine.getTemplate(LineEnds.apply(text)).evaluate(rendered);
             return rendered.toString();
         } catch (PebbleException e) {
             if (e.getCause() instanceof CorrosionException cause) {

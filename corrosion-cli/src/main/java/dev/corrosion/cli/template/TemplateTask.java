@@ -4,8 +4,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Locale;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -22,6 +22,12 @@ public record TemplateTask(Path source, Path target, String command) {
 
     /** Time in which further changes are rendered together with the first one. */
     private static final long SETTLING_MILLIS = 50;
+
+    /** Default of the time after which the command is killed. */
+    public static final int COMMAND_TIMEOUT_SECONDS = 60;
+
+    /** The pause after a failure doubles from one second up to this. */
+    private static final long MAX_PAUSE_SECONDS = 30;
 
     private static final Logger log = LoggerFactory.getLogger(TemplateTask.class);
 
@@ -46,46 +52,80 @@ public record TemplateTask(Path source, Path target, String command) {
      * @throws CorrosionException if the template is invalid or a query fails; the file is unchanged
      */
     public boolean renderOnce(Corrosion corrosion) throws IOException, InterruptedException {
-        return write(new TemplateRenderer(source, target, corrosion::query).render());
+        return renderOnce(corrosion, Duration.ofSeconds(COMMAND_TIMEOUT_SECONDS));
     }
 
-    /** Renders the file now and after each change of its data, until the thread is interrupted. */
+    /** Like {@link #renderOnce(Corrosion)}, with the time after which the command is killed; zero for never. */
+    public boolean renderOnce(Corrosion corrosion, Duration timeout) throws IOException, InterruptedException {
+        write(new TemplateRenderer(source, target, corrosion::query).render());
+        return reload(timeout);
+    }
+
+    /** Renders the file now and after each change of its data, until the thread is interrupted. Repeats what has failed. */
     public void follow(Corrosion corrosion) throws IOException, InterruptedException {
+        follow(corrosion, Duration.ofSeconds(COMMAND_TIMEOUT_SECONDS));
+    }
+
+    /** Like {@link #follow(Corrosion)}, with the time after which the command is killed; zero for never. */
+    public void follow(Corrosion corrosion, Duration timeout) throws IOException, InterruptedException {
         Semaphore changes = new Semaphore(0);
         try (LiveResults results = new LiveResults(corrosion, changes::release)) {
             TemplateRenderer renderer = new TemplateRenderer(source, target, results::get);
             write(renderer.render()); // an error in the template ends the command at the start only
+            boolean rendered = true;
+            long pause = 1;
             while (true) {
                 results.forgetUnused();
-                changes.acquire();
+                if (reload(timeout) && rendered) {
+                    pause = 1;
+                    changes.acquire();
+                } else if (!changes.tryAcquire(pause, TimeUnit.SECONDS)) {
+                    pause = Math.min(2 * pause, MAX_PAUSE_SECONDS);
+                }
                 TimeUnit.MILLISECONDS.sleep(SETTLING_MILLIS);
                 changes.drainPermits();
-                try {
-                    write(renderer.render());
-                } catch (CorrosionException | IOException e) {
-                    log.error(
-                            "Failed to render {}; it keeps its content until the next change: {}",
-                            target,
-                            e.getMessage());
-                }
+                rendered = renderAgain(renderer);
             }
         }
     }
 
-    private boolean write(String text) throws IOException, InterruptedException {
-        if (!new RenderedFile(target).replace(text)) {
+    private boolean renderAgain(TemplateRenderer renderer) {
+        try {
+            write(renderer.render());
             return true;
+        } catch (CorrosionException | IOException e) {
+            log.error("Failed to render {}; it keeps its content until an attempt succeeds: {}", target, reason(e));
+            return false;
         }
-        log.info("Rendered {}", target);
-        if (command.isBlank()) {
-            return true;
+    }
+
+    private void write(String text) throws IOException {
+        if (RenderedFile.of(target).replace(text, !command.isBlank())) {
+            log.info("Rendered {}", target);
         }
-        boolean windows = System.getProperty("os.name").toLowerCase(Locale.ROOT).contains("windows");
-        List<String> shell = windows ? List.of("cmd", "/c", command) : List.of("/bin/sh", "-c", command);
-        int status = new ProcessBuilder(shell).inheritIO().start().waitFor();
-        if (status != 0) {
-            log.error("Command '{}' ended with status {} after {} was rendered", command, status, target);
+    }
+
+    /** Runs the command if it is due. Returns false if it still is. */
+    private boolean reload(Duration timeout) throws InterruptedException {
+        Optional<String> failure = Optional.empty();
+        try {
+            RenderedFile file = RenderedFile.of(target);
+            if (!command.isBlank() && file.isReloadDue()) {
+                failure = ShellCommand.run(command, timeout);
+                if (failure.isEmpty()) {
+                    file.reloaded();
+                }
+            }
+        } catch (CorrosionException | IOException e) {
+            failure = Optional.of("failed: " + reason(e));
         }
-        return status == 0;
+        failure.ifPresent(
+                how -> log.error("Command '{}' for {} {}; it stays due until it succeeds", command, target, how));
+        return failure.isEmpty();
+    }
+
+    /** The message of an exception of the file system is often just the path. */
+    private static String reason(Exception failure) {
+        return failure instanceof IOException ? failure.toString() : String.valueOf(failure.getMessage());
     }
 }
