@@ -2,6 +2,8 @@ package dev.corrosion.cli;
 
 import dev.corrosion.Backup;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.store.FileMode;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -9,6 +11,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code corrosion backup}. */
@@ -30,12 +33,17 @@ final class BackupCommand extends AgentCommand {
                     "File to write, which must not exist, or a directory for a file with the current time as its name.")
     private Path file = Path.of("");
 
+    @Option(names = "--mode", paramLabel = "MODE", description = "Permissions of the file. Default: 0600.")
+    private String mode = "0600";
+
     @Override
-    int run(CorrosionClient client) {
+    int run(CorrosionClient client) throws IOException {
+        FileMode permissions = FileMode.parse(mode);
         Path target = Files.isDirectory(file) ? file.resolve(NAME.format(Instant.now())) : file;
         ProgressBar bar = new ProgressBar(output.err());
         Backup backup =
                 client.backup(target, (written, expected) -> bar.show(written / MEGABYTE, expected / MEGABYTE, " MB"));
+        permissions.grant(backup.file());
         output.err().println(backup.bytes() + " bytes written to " + backup.file());
         return SUCCESS;
     }

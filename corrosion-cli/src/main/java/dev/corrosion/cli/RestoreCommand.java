@@ -1,7 +1,9 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.store.FileMode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -45,12 +47,29 @@ final class RestoreCommand implements Callable<Integer> {
         @ArgGroup(exclusive = false)
         private @Nullable Rows rows;
 
+        @ArgGroup(exclusive = false)
+        private @Nullable Whole whole;
+    }
+
+    /** The whole database. */
+    static final class Whole {
+
         @Option(
                 names = "--directory",
+                required = true,
                 paramLabel = "DIRECTORY",
                 description =
                         "Empty data directory of a stopped node, for the loss of all nodes. Start this node first.")
-        private @Nullable Path directory;
+        private Path directory = Path.of("");
+
+        @Option(
+                names = "--owner",
+                paramLabel = "USER[:GROUP]",
+                description = "User of the node. Default: the owner of the directory.")
+        private @Nullable String owner;
+
+        @Option(names = "--mode", paramLabel = "MODE", description = "Permissions of the database. Default: 0600.")
+        private String mode = "0600";
     }
 
     /** Rows of a table. */
@@ -75,19 +94,34 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (!BackupCheck.verify(backup)) {
+            output.err()
+                    .println(
+                            backup + " has no checksum. Its structure is intact, but a changed value may go unnoticed");
+        }
         Rows rows = what.rows;
         if (rows == null) {
-            Path database = DatabaseRestore.restore(backup, Objects.requireNonNull(what.directory));
-            output.err()
-                    .println("Restored to " + database
-                            + ". Start this node first, then the others with empty data directories."
-                            + " Instances that were registered through Consul's API must be registered again");
+            restore(Objects.requireNonNull(what.whole));
             return AgentCommand.SUCCESS;
         }
         try (CorrosionClient client = agent.connect()) {
             RowRestore restore = new RowRestore(client, backup, rows.table, rows.condition, rows.overwrite);
             restore.run(output, rows.dryRun);
             return AgentCommand.SUCCESS;
+        }
+    }
+
+    private void restore(Whole whole) throws IOException {
+        Path database = DatabaseRestore.restore(backup, whole.directory, whole.owner, FileMode.parse(whole.mode));
+        output.err()
+                .println("Restored to " + database
+                        + ". Start this node first, then the others with empty data directories."
+                        + " Instances that were registered through Consul's API must be registered again");
+        if (whole.owner == null && FileMode.isSupported(database)) {
+            output.err()
+                    .println("The database belongs to "
+                            + Files.getOwner(database).getName() + ". If the node runs as another user: chown -R USER "
+                            + whole.directory.toRealPath());
         }
     }
 }

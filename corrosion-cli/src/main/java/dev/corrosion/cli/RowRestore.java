@@ -28,6 +28,11 @@ final class RowRestore {
     private final List<TableShape.Column> columns;
     private final Statement query;
 
+    /** Columns that only the backup has. */
+    private final List<String> dropped;
+
+    private long restored;
+
     /**
      * Prepares the restore.
      *
@@ -51,30 +56,67 @@ final class RowRestore {
         this.columns = this.table.columns().stream()
                 .filter(column -> present.stream().anyMatch(column.name()::equalsIgnoreCase))
                 .toList();
+        for (TableShape.Column column : this.table.columns()) {
+            if (column.isKey() && !columns.contains(column)) {
+                throw BackupCheck.refusal("the backup lacks the key column " + column.name() + " of " + table);
+            }
+        }
+        this.dropped = present.stream()
+                .filter(name ->
+                        columns.stream().noneMatch(column -> column.name().equalsIgnoreCase(name)))
+                .toList();
         this.query = Statement.of("SELECT " + TableShape.names(columns) + " FROM " + TableShape.quote(this.table.name())
                 + (condition == null ? "" : " WHERE (" + condition + "\n)"));
     }
 
     /** Writes the rows, or only prints them. */
     void run(Output output, boolean dryRun) {
+        for (String column : dropped) {
+            output.err()
+                    .println("The column " + Terminal.printable(column)
+                            + " of the backup is left out: the table does not have it");
+        }
+        if (dryRun) {
+            preview(output);
+        } else {
+            writeAll();
+        }
+        output.err().println(count() + (dryRun ? " would be restored" : " restored"));
+    }
+
+    private String count() {
+        return (restored == 1 ? "1 row of " : restored + " rows of ") + table.name();
+    }
+
+    private void preview(Output output) {
         List<Row> shown = new ArrayList<>();
-        long[] restored = {0};
         DatabaseFile.read(backup, query, BATCH, rows -> {
             List<Row> different = different(rows);
-            if (dryRun) {
-                restored[0] += different.size();
-                different.stream()
-                        .limit(output.isForPeople() ? MAX_SHOWN - shown.size() : Long.MAX_VALUE)
-                        .forEach(shown::add);
-            } else if (!different.isEmpty()) {
-                restored[0] += write(different);
-            }
+            restored += different.size();
+            different.stream()
+                    .limit(output.isForPeople() ? MAX_SHOWN - shown.size() : Long.MAX_VALUE)
+                    .forEach(shown::add);
         });
-        if (dryRun) {
-            output.print(columns.stream().map(TableShape.Column::name).toList(), shown);
+        output.print(columns.stream().map(TableShape.Column::name).toList(), shown);
+    }
+
+    private void writeAll() {
+        try {
+            DatabaseFile.read(backup, query, BATCH, rows -> {
+                List<Row> different = different(rows);
+                if (!different.isEmpty()) {
+                    restored += write(different);
+                }
+            });
+        } catch (CorrosionException e) {
+            if (restored == 0) {
+                throw e;
+            }
+            throw new CorrosionException(
+                    "the restore is incomplete, and stopped after " + count() + ": " + e.getMessage()
+                            + ". Remove the cause and repeat the command to write the rest",
+                    e);
         }
-        String rows = restored[0] == 1 ? "1 row of " : restored[0] + " rows of ";
-        output.err().println(rows + table.name() + (dryRun ? " would be restored" : " restored"));
     }
 
     /** Returns the rows that are missing in the database, and those with other values if they are wanted. */
