@@ -33,6 +33,11 @@ final class ReadAccess {
 
     private static final Set<String> QUERIES = Set.of("SELECT", "VALUES", "WITH");
 
+    /** Queries by which the command line, and earlier versions of it, ask for the columns of one table. */
+    private static final Set<String> COLUMN_QUERIES = Set.of(
+            "SELECT name, type, \"notnull\", pk, hidden FROM pragma_table_xinfo(?) ORDER BY cid",
+            "SELECT name, type, \"notnull\", pk FROM pragma_table_info(?) ORDER BY cid");
+
     private final Corrosion corrosion;
     private final DataSource database;
 
@@ -65,6 +70,19 @@ final class ReadAccess {
             }
         } catch (SQLException e) {
             throw SqlFailures.of(e, corrosion, query);
+        }
+    }
+
+    /** Like {@link #require}, but a client may also ask for the columns of a table that it may read or write. */
+    void requireRowsOrColumns(Caller caller, Statement query) {
+        if (COLUMN_QUERIES.contains(query.sql())
+                && !caller.scopes().isEmpty()
+                && query.named().isEmpty()
+                && query.parameters().size() == 1
+                && query.parameters().get(0) instanceof String table) {
+            caller.requireTable(table);
+        } else {
+            require(caller, query);
         }
     }
 

@@ -46,7 +46,7 @@ final class SessionOperations {
             return Flux.using(
                     () -> new SpooledRows(() -> corrosion.status().database(), spooledBytes),
                     rows -> workers.call(() -> {
-                                reading.require(caller, query.statement());
+                                reading.requireRowsOrColumns(caller, query.statement());
                                 corrosion.forEachRow(query.statement(), rows::add);
                                 return rows;
                             })
@@ -155,7 +155,7 @@ final class SessionOperations {
 
     private AcknowledgedWrite write(Caller caller, Operation.Write write) {
         caller.require(Scope.WRITE);
-        write.statements().forEach(statement -> WriteAccess.require(caller, statement));
+        write.statements().forEach(statement -> WriteAccess.requireWithResult(caller, statement));
         Statement[] statements = write.statements().toArray(Statement[]::new);
         return write.wanted() == null
                 ? new AcknowledgedWrite(corrosion.write(statements), true, List.of(), List.of())

@@ -55,6 +55,6 @@ public final class SqlAccess {
     /** Requires write access to the table that a statement changes. */
     public void requireWrite(String sql) {
         caller.require(Scope.WRITE);
-        WriteAccess.require(caller, Statement.of(sql));
+        WriteAccess.requireWithResult(caller, Statement.of(sql));
     }
 }

@@ -28,13 +28,30 @@ final class WriteAccess {
     /** @throws ApiException if the client does not have access */
     static void require(Caller caller, Statement statement) {
         if (caller.isLimited()) {
-            List<SqlToken> tokens;
-            try {
-                tokens = SqlTokenizer.tokenize(statement.sql());
-            } catch (CorrosionException e) {
-                throw ApiException.badRequest(e.getMessage() + " in: " + statement.sql());
-            }
-            caller.requireTable(new WriteAccess(tokens).target(caller));
+            caller.requireTable(new WriteAccess(tokenize(statement)).target(caller));
+        }
+    }
+
+    /** Like {@link #require}, for protocols that answer with the rows of a RETURNING clause. */
+    static void requireWithResult(Caller caller, Statement statement) {
+        require(caller, statement);
+        if (!caller.scopes().contains(AccessToken.Scope.READ) && returnsRows(tokenize(statement))) {
+            throw ApiException.forbidden(
+                    "token " + caller.name() + " lacks the scope read, which RETURNING and queries need");
+        }
+    }
+
+    /** WITH may also lead to a query, which has none of the reserved words of a write. */
+    private static boolean returnsRows(List<SqlToken> tokens) {
+        return tokens.stream().anyMatch(token -> token.is("RETURNING"))
+                || tokens.stream().noneMatch(token -> token.is("INTO") || token.is("UPDATE") || token.is("DELETE"));
+    }
+
+    private static List<SqlToken> tokenize(Statement statement) {
+        try {
+            return SqlTokenizer.tokenize(statement.sql());
+        } catch (CorrosionException e) {
+            throw ApiException.badRequest(e.getMessage() + " in: " + statement.sql());
         }
     }
 
