@@ -66,7 +66,6 @@
     <antlr4.version>4.13.2</antlr4.version>
     <re2j.version>1.8</re2j.version>
     <picocli.version>4.7.7</picocli.version>
-    <fastcsv.version>4.1.0</fastcsv.version>
     <pebble.version>4.0.0</pebble.version>
 
     <!-- What it is checked with. Error Prone 2.42 is the last line that runs on JDK 17. -->

@@ -18,7 +18,6 @@
       <includes>
         <include>dev.corrosion:corrosion-cli</include>
         <include>info.picocli:picocli</include>
-        <include>de.siegmar:fastcsv</include>
         <include>io.pebbletemplates:pebble</include>
         <include>org.unbescape:unbescape</include>
         <include>org.slf4j:slf4j-simple</include>
@@ -30,7 +29,6 @@
         <exclude>dev.corrosion:corrosion-agent</exclude>
         <exclude>dev.corrosion:corrosion-cli</exclude>
         <exclude>info.picocli:picocli</exclude>
-        <exclude>de.siegmar:fastcsv</exclude>
         <exclude>io.pebbletemplates:pebble</exclude>
         <exclude>org.unbescape:unbescape</exclude>
         <exclude>org.slf4j:slf4j-simple</exclude>

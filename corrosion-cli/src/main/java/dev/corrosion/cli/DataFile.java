@@ -1,197 +1,153 @@
 package dev.corrosion.cli;
 
-import de.siegmar.fastcsv.reader.CsvParseException;
-import de.siegmar.fastcsv.reader.CsvReader;
-import de.siegmar.fastcsv.reader.CsvRecord;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.cli.TableShape.Column;
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.PrintWriter;
+import java.io.Reader;
+import java.nio.CharBuffer;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.json.JsonFactory;
 
-/**
- * Rows of a file for a table.
- *
- * @param columns columns of the table that the file has
- * @param records rows in the order of the file
- */
-record DataFile(List<TableShape.Column> columns, List<Line> records) {
+/** File with rows for a table, and the rules that its formats share. */
+final class DataFile {
 
-    /** Separators of CSV files, the usual one first. */
-    private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
+    /** Size of the largest row that an agent returns, in hexadecimal digits. */
+    static final int MAX_ROW_CHARACTERS = 64 << 20;
 
-    /** Number of lines above the header in which a title may stand. */
-    private static final int MAX_TITLE_LINES = 20;
+    /** Characters in which the format and the header are looked for. */
+    private static final int BEGINNING = 256 << 10;
+
+    private static final Pattern JSON = Pattern.compile("\\s*(\\[\\s*)?\\{");
 
     /**
      * Row of the file.
      *
      * @param line its line, from 1
-     * @param values a value for each column
+     * @param columns the columns that it names
+     * @param values a value for each of them
      */
-    record Line(long line, List<@Nullable Object> values) {}
+    record Line(long line, List<Column> columns, List<@Nullable Object> values) {
+
+        Line(long line) {
+            this(line, new ArrayList<>(), new ArrayList<>());
+        }
+    }
+
+    final String name;
+    final TableShape table;
+    final List<Column> key;
+    final boolean lenient;
+    private final Numbers.@Nullable Mark decimal;
+
+    /** Each remark with the first line to which it applies. */
+    private final Map<String, Long> notes = new LinkedHashMap<>();
+
+    private boolean mayBeEmpty;
+
+    DataFile(String name, TableShape table, Numbers.@Nullable Mark decimal, boolean lenient) {
+        this.name = name;
+        this.table = table;
+        this.key = table.key();
+        this.decimal = decimal;
+        this.lenient = lenient;
+    }
 
     /**
-     * Reads a file with JSON lines if it begins with a brace, otherwise CSV. The separator and the header of CSV are found by the
-     * names of the table's columns, since spreadsheets use different separators and people write titles above the header.
+     * Reads one row at a time: JSON if the text begins with a brace, otherwise CSV.
      *
      * @throws CorrosionException if the columns cannot be found or a row is malformed, with the line
      */
-    static DataFile parse(String name, String text, TableShape table) {
-        return text.stripLeading().startsWith("{") ? json(name, text, table) : csv(name, text, table);
+    void read(Reader text, Consumer<Line> receiver) throws IOException {
+        BufferedReader in = new BufferedReader(text);
+        in.mark(BEGINNING + 1);
+        CharBuffer buffer = CharBuffer.allocate(BEGINNING);
+        int count = 0;
+        while (count >= 0 && buffer.hasRemaining()) {
+            count = in.read(buffer);
+        }
+        in.reset();
+        String beginning = buffer.flip().toString();
+        if (count < 0 && beginning.isBlank()) {
+            if (!mayBeEmpty) {
+                throw new CorrosionException(
+                        name + " is empty: check what has written it, or add --json if it is JSON without rows");
+            }
+        } else if (JSON.matcher(beginning).lookingAt()) {
+            new JsonFile(this).read(in, receiver);
+        } else {
+            new CsvFile(this, beginning).read(in, receiver);
+        }
     }
 
-    private static DataFile csv(String name, String text, TableShape table) {
-        for (char separator : SEPARATORS) {
-            List<CsvRecord> records = records(name, text, separator);
-            for (int i = 0; i < Math.min(records.size(), MAX_TITLE_LINES); i++) {
-                Optional<List<TableShape.Column>> header = header(records.get(i), table);
-                if (header.isPresent()) {
-                    List<TableShape.Column> columns = header.get();
-                    return new DataFile(
-                            columns,
-                            records.subList(i + 1, records.size()).stream()
-                                    .filter(DataFile::hasValue)
-                                    .map(record -> record(name, record, columns, separator))
-                                    .toList());
-                }
+    /** Accepts an empty file, which is the JSON of an empty table. CSV would have a header. */
+    void permitEmpty() {
+        mayBeEmpty = true;
+    }
+
+    ColumnValues values(char separator) {
+        return new ColumnValues(new Numbers(decimal, separator), lenient);
+    }
+
+    /** Finds a column that is not among those that were named before it. */
+    Column column(long line, String column, List<? extends @Nullable Column> before) {
+        Column found = table.find(column)
+                .orElseThrow(() -> invalid(
+                        line,
+                        "the table " + table.name() + " has no column " + column + "; it has " + table.describe()));
+        if (before.contains(found)) {
+            throw invalid(line, "the column " + found.name() + " is named twice: remove one");
+        }
+        return found;
+    }
+
+    void requireKey(long line, List<? extends @Nullable Column> named) {
+        for (Column column : key) {
+            if (!named.contains(column)) {
+                throw invalid(line, "the column " + column.name() + " is missing: each row needs its primary key");
             }
         }
-        throw new CorrosionException(name + " has no header with the columns of the table " + table.name() + ": "
-                + String.join(
-                        ", ",
-                        table.columns().stream().map(TableShape.Column::name).toList())
-                + ". It needs at least those of the primary key, and no others");
     }
 
-    private static List<CsvRecord> records(String name, String text, char separator) {
-        try (CsvReader<CsvRecord> reader = CsvReader.builder()
-                .fieldSeparator(separator)
-                .allowMissingFields(true)
-                .allowExtraFields(true)
-                .skipEmptyLines(true)
-                .ofCsvRecord(text)) {
-            return reader.stream().toList();
-        } catch (CsvParseException | IOException | UncheckedIOException e) {
-            throw new CorrosionException(name + " is not valid CSV: " + e.getMessage(), e);
+    /** Adds a value to a row, unless the table computes it. */
+    void add(Line row, Column column, Supplier<@Nullable Object> conversion) {
+        if (column.isGenerated()) {
+            note(row.line(), "values of generated columns are computed, not imported");
+            return;
         }
+        Object value;
+        try {
+            value = conversion.get();
+        } catch (IllegalArgumentException e) {
+            throw invalid(row.line(), "column " + column.name() + ": " + e.getMessage());
+        }
+        if (value == null && !column.isNullable()) {
+            throw invalid(
+                    row.line(),
+                    "column " + column.name() + " needs a value, since it is "
+                            + (column.isKey() ? "in the primary key" : "NOT NULL"));
+        }
+        row.columns().add(column);
+        row.values().add(value);
     }
 
-    private static boolean hasValue(CsvRecord record) {
-        return record.getFields().stream().anyMatch(field -> !field.isBlank());
+    /** Tells the user once of something that may not be intended. The remark must be a constant. */
+    void note(long line, String remark) {
+        notes.putIfAbsent(remark, line);
     }
 
-    /** Returns the columns if the record names those of the primary key and no unknown ones. Empty fields at its end are ignored. */
-    private static Optional<List<TableShape.Column>> header(CsvRecord record, TableShape table) {
-        List<TableShape.Column> columns = new ArrayList<>();
-        List<String> fields = new ArrayList<>(record.getFields());
-        while (!fields.isEmpty() && fields.get(fields.size() - 1).isBlank()) {
-            fields.remove(fields.size() - 1);
-        }
-        for (String field : fields) {
-            Optional<TableShape.Column> column = table.find(field.strip());
-            if (column.isEmpty()) {
-                return Optional.empty();
-            }
-            columns.add(column.get());
-        }
-        return hasKey(columns, table) ? Optional.of(columns) : Optional.empty();
+    void printNotes(PrintWriter out) {
+        notes.forEach((remark, line) -> out.println("Note: " + remark + " (first in line " + line + ")"));
     }
 
-    private static boolean hasKey(List<TableShape.Column> columns, TableShape table) {
-        Set<TableShape.Column> given = new HashSet<>(columns);
-        return given.size() == columns.size()
-                && table.columns().stream().filter(TableShape.Column::isKey).allMatch(given::contains);
-    }
-
-    private static Line record(String name, CsvRecord record, List<TableShape.Column> columns, char separator) {
-        List<String> fields = record.getFields();
-        for (int i = columns.size(); i < fields.size(); i++) {
-            if (!fields.get(i).isBlank()) {
-                throw new CorrosionException(name + ", line " + record.getStartingLineNumber() + ", has "
-                        + fields.size() + " fields, but the header has " + columns.size()
-                        + ": quote values that contain the separator " + separator);
-            }
-        }
-        List<@Nullable Object> values = new ArrayList<>();
-        for (int i = 0; i < columns.size(); i++) {
-            values.add(value(i < fields.size() ? fields.get(i) : "", columns.get(i), separator));
-        }
-        return new Line(record.getStartingLineNumber(), values);
-    }
-
-    /** An empty field is NULL where the column permits it. With semicolons, numbers may have a decimal comma. */
-    private static @Nullable Object value(String field, TableShape.Column column, char separator) {
-        if (field.isEmpty() && (column.isNullable() || column.isNumber())) {
-            return null;
-        }
-        if (column.isNumber()) {
-            String number = field.strip();
-            return separator == ';' && number.matches("-?\\d+,\\d+") ? number.replace(',', '.') : number;
-        }
-        return column.isBlob() ? Cells.parseBlob(field) : field;
-    }
-
-    private static DataFile json(String name, String text, TableShape table) {
-        List<TableShape.Column> columns = new ArrayList<>();
-        List<Line> records = new ArrayList<>();
-        try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), text)) {
-            while (json.nextToken() != null) {
-                long line = json.currentTokenLocation().getLineNr();
-                if (json.currentToken() != JsonToken.START_OBJECT) {
-                    throw new CorrosionException(name + ", line " + line + ": expected a JSON object per row");
-                }
-                records.add(new Line(line, object(name, json, table, columns)));
-            }
-        } catch (JacksonException e) {
-            throw new CorrosionException(
-                    name + ", line " + e.getLocation().getLineNr() + ", is not valid JSON: " + e.getOriginalMessage(),
-                    e);
-        }
-        if (!hasKey(columns, table)) {
-            throw new CorrosionException(name + " lacks a column of the primary key of the table " + table.name());
-        }
-        List<Line> complete = records.stream()
-                .map(record -> {
-                    List<@Nullable Object> values = new ArrayList<>(record.values());
-                    while (values.size() < columns.size()) {
-                        values.add(null);
-                    }
-                    return new Line(record.line(), values);
-                })
-                .toList();
-        return new DataFile(columns, complete);
-    }
-
-    /** Reads an object. Columns that no object had before are added. */
-    private static List<@Nullable Object> object(
-            String name, JsonParser json, TableShape table, List<TableShape.Column> columns) {
-        List<@Nullable Object> values = new ArrayList<>();
-        for (String key = json.nextName(); key != null; key = json.nextName()) {
-            String property = key;
-            TableShape.Column column = table.find(key)
-                    .orElseThrow(() -> new CorrosionException(name + ", line "
-                            + json.currentTokenLocation().getLineNr() + ": the table " + table.name()
-                            + " has no column " + property));
-            int index = columns.indexOf(column);
-            if (index < 0) {
-                index = columns.size();
-                columns.add(column);
-            }
-            while (values.size() <= index) {
-                values.add(null);
-            }
-            values.set(index, JsonValues.read(json, column));
-        }
-        return values;
+    CorrosionException invalid(long line, String problem) {
+        return new CorrosionException(name + ", line " + line + ": " + problem);
     }
 }

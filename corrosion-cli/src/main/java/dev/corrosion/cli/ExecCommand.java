@@ -22,7 +22,7 @@ final class ExecCommand extends AgentCommand {
         WriteResult result = client.write(sql.statement());
         List<Row> returned = result.returned().get(0);
         if (!returned.isEmpty()) {
-            output.print(returned.get(0).columns(), returned);
+            output.printResult(returned::forEach);
         }
         long rows = result.rowsAffected();
         String changed = rows == 1 ? "1 row changed" : rows + " rows changed";

@@ -1,9 +1,13 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.Row;
-import dev.corrosion.Statement;
+import dev.corrosion.cli.CsvRecords.Field;
+import dev.corrosion.cli.TableShape.Column;
 import dev.corrosion.client.CorrosionClient;
-import java.util.stream.Collectors;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -21,14 +25,48 @@ final class ExportCommand extends AgentCommand {
     @Override
     int run(CorrosionClient client) {
         TableShape shape = TableShape.read(client, table);
-        String key = shape.columns().stream()
-                .filter(TableShape.Column::isKey)
-                .map(column -> TableShape.quote(column.name()))
-                .collect(Collectors.joining(", "));
-        Iterable<Row> rows = client.rows(Statement.of(
-                        "SELECT * FROM " + TableShape.quote(table) + (key.isEmpty() ? "" : " ORDER BY " + key)))
-                .toIterable();
-        output.printData(shape.columns().stream().map(TableShape.Column::name).toList(), rows);
+        List<Column> columns = shape.all();
+        List<String> names = columns.stream().map(Column::name).toList();
+        PrintWriter out = output.out();
+        if (!output.isJson()) {
+            out.print(CsvRecords.format(names.stream().map(Field::of).toList()));
+        }
+        TableScan scan = new TableScan(
+                shape,
+                (query, receiver) ->
+                        client.rows(query).doOnNext(receiver).then().block(),
+                () -> client.connection().agent().isPresent());
+        if (!scan.read(row -> out.print(output.isJson() ? json(names, columns, row) : csv(columns, row)))) {
+            output.err()
+                    .println(
+                            "Note: " + table
+                                    + " was read in parts, since one query failed or was too large. Transactions that ran meanwhile may be included in part; 'corrosion backup' keeps one moment.");
+        }
         return SUCCESS;
+    }
+
+    private static String csv(List<Column> columns, Row row) {
+        List<Field> fields = new ArrayList<>();
+        for (int i = 0; i < columns.size(); i++) {
+            Object value = row.get(i);
+            fields.add(
+                    value == null
+                            ? Field.EMPTY
+                            : ColumnValues.write(value, columns.get(i).kind(), false));
+        }
+        return CsvRecords.format(fields);
+    }
+
+    private static String json(List<String> names, List<Column> columns, Row row) {
+        @Nullable Object[] values = row.values().toArray();
+        for (int i = 0; i < values.length; i++) {
+            Object value = values[i];
+            boolean number = value instanceof Long || (value instanceof Double real && Double.isFinite(real));
+            if (value != null && !number) {
+                values[i] =
+                        ColumnValues.write(value, columns.get(i).kind(), true).text();
+            }
+        }
+        return JsonRows.object(Row.of(names, values)) + "\n";
     }
 }

@@ -1,15 +1,14 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.Statement;
-import dev.corrosion.TextFile;
-import dev.corrosion.WriteException;
 import dev.corrosion.client.CorrosionClient;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,7 +25,8 @@ import picocli.CommandLine.Parameters;
         })
 final class ImportCommand extends AgentCommand {
 
-    private static final int BATCH = 500;
+    /** Bytes of a pipe that are kept in memory, so that they can be checked before the first write. */
+    private static final int MAX_KEPT = 16 << 20;
 
     @Parameters(index = "0", paramLabel = "TABLE", description = "Table to write to.")
     private String table = "";
@@ -40,36 +40,75 @@ final class ImportCommand extends AgentCommand {
             description = "Encoding of a file that is not UTF-8 and has no byte-order" + " mark, such as windows-1252.")
     private @Nullable Charset encoding;
 
+    @Option(
+            names = "--decimal",
+            paramLabel = "MARK",
+            description = "Decimal mark of the file, point or comma, for numbers like 12.000.")
+    private Numbers.@Nullable Mark decimal;
+
+    @Option(
+            names = "--lenient",
+            description =
+                    "Store text that does not fit its column, such as n/a for a number, and accept rows that end early.")
+    private boolean lenient;
+
     @Override
     int run(CorrosionClient client) throws IOException {
-        byte[] content = file.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));
-        String name = file.equals("-") ? "the standard input" : file;
-        String text = encoding == null ? TextFile.read(content, name) : new String(content, encoding);
-        TableShape shape = TableShape.read(client, table);
-        DataFile data = DataFile.parse(name, text, shape);
-        String sql = shape.upsert(data.columns());
-        List<DataFile.Line> records = data.records();
-        ProgressBar bar = new ProgressBar(output.err());
-        for (int from = 0; from < records.size(); from += BATCH) {
-            bar.show(from, records.size() > BATCH ? records.size() : 0, " rows");
-            write(client, name, sql, records.subList(from, Math.min(records.size(), from + BATCH)), from);
+        boolean standard = file.equals("-");
+        DataFile data =
+                new DataFile(standard ? "the standard input" : file, TableShape.read(client, table), decimal, lenient);
+        if (data.key.isEmpty()) {
+            throw new CorrosionException(table + " is a view or has no primary key: import into a table");
         }
-        bar.show(records.size(), records.size() > BATCH ? records.size() : 0, " rows");
-        output.err().println(records.size() + " rows imported into " + table);
+        Path path = Path.of(file);
+        if (!standard && Files.isDirectory(path)) {
+            throw new CorrosionException(file + " is a directory: name a file");
+        }
+        if (output.isJson() || file.matches("(?i).*\\.(jsonl?|ndjson)")) {
+            data.permitEmpty();
+        }
+        RowBatches batches = new RowBatches(client, data);
+        try (InputStream in = standard ? System.in : Files.newInputStream(path)) {
+            if (!standard && Files.isRegularFile(path)) {
+                long rows = check(data, in);
+                write(data, Files.newInputStream(path), batches, rows);
+            } else {
+                byte[] kept = in.readNBytes(MAX_KEPT);
+                InputStream beginning = new ByteArrayInputStream(kept);
+                if (kept.length < MAX_KEPT) {
+                    write(data, beginning, batches, check(data, new ByteArrayInputStream(kept)));
+                } else {
+                    write(data, new SequenceInputStream(beginning, in), batches, 0);
+                }
+            }
+        } catch (CorrosionException e) {
+            throw new CorrosionException(
+                    e.getMessage() + ". " + batches.written() + " rows before it were imported", e);
+        }
+        data.printNotes(output.err());
+        output.err().println(batches.written() + " rows imported into " + table);
         return SUCCESS;
     }
 
-    private static void write(CorrosionClient client, String name, String sql, List<DataFile.Line> batch, int written) {
-        try {
-            client.write(batch.stream()
-                    .map(record -> Statement.of(sql, record.values().toArray()))
-                    .toArray(Statement[]::new));
-        } catch (WriteException e) {
-            String line = e.statementIndex() < 0
-                    ? ""
-                    : ", line " + batch.get(e.statementIndex()).line();
-            throw new CorrosionException(
-                    name + line + ": " + e.getMessage() + ". " + written + " rows before it were imported", e);
+    /** Reads all rows without writing them, and returns their number. */
+    private long check(DataFile data, InputStream in) throws IOException {
+        long[] rows = {0};
+        data.read(new DecodedText(in, data.name, encoding), row -> rows[0]++);
+        return rows[0];
+    }
+
+    /** @param rows number of rows, or 0 if it is not known */
+    private void write(DataFile data, InputStream in, RowBatches batches, long rows) throws IOException {
+        ProgressBar bar = new ProgressBar(output.err());
+        long all = rows > RowBatches.MAX_ROWS ? rows : 0;
+        try (in) {
+            data.read(new DecodedText(in, data.name, encoding), row -> {
+                if (batches.add(row)) {
+                    bar.show(batches.written(), all, " rows");
+                }
+            });
         }
+        batches.flush();
+        bar.show(all, all, " rows");
     }
 }

@@ -1,15 +1,13 @@
 package dev.corrosion.cli;
 
-import de.siegmar.fastcsv.writer.CsvWriter;
 import dev.corrosion.Row;
+import dev.corrosion.cli.CsvRecords.Field;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Model.CommandSpec;
@@ -57,74 +55,84 @@ final class Output {
         return Objects.requireNonNull(spec).commandLine().getErr();
     }
 
-    /** Prints the rows of a query as they arrive. */
-    void printResult(Iterator<Row> rows) {
-        if (rows.hasNext()) {
-            Row first = rows.next();
-            Iterator<Row> all = Stream.iterate(
-                            Optional.of(first),
-                            Optional::isPresent,
-                            row -> rows.hasNext() ? Optional.of(rows.next()) : Optional.empty())
-                    .map(Optional::orElseThrow)
-                    .iterator();
-            print(first.columns(), () -> all);
-        } else if (isForPeople()) {
-            out().println("(0 rows)");
-        }
+    /** Prints the rows of a query as the source hands them over. */
+    void printResult(Consumer<Consumer<Row>> source) {
+        Printer printer = new Printer(Field.of(""));
+        source.accept(printer::add);
+        printer.finish();
+    }
+
+    /** Prints a list, in whose CSV an empty text needs no quotes. */
+    void print(List<String> columns, Iterable<Row> rows) {
+        Printer printer = new Printer(Field.EMPTY);
+        printer.begin(columns);
+        rows.forEach(printer::add);
+        printer.finish();
     }
 
     /** Prints rows with the same columns. */
-    void print(List<String> columns, Iterable<Row> rows) {
-        if (isJson()) {
-            rows.forEach(row -> out().println(JsonRows.object(row)));
-        } else if (format != null && format.csv) {
-            csv(columns, rows);
-        } else {
-            table(columns, rows.iterator());
-        }
-        out().flush();
-    }
+    private final class Printer {
 
-    /** Prints rows for programs: as CSV unless JSON is wanted. */
-    void printData(List<String> columns, Iterable<Row> rows) {
-        if (isJson()) {
-            rows.forEach(row -> out().println(JsonRows.object(row)));
-        } else {
-            csv(columns, rows);
-        }
-        out().flush();
-    }
+        private final Field emptyText;
+        private final List<List<String>> measured = new ArrayList<>();
+        private int[] widths = {};
+        private long count;
 
-    private void csv(List<String> columns, Iterable<Row> rows) {
-        CsvWriter csv = CsvWriter.builder().bufferSize(0).build(out());
-        csv.writeRecord(columns);
-        rows.forEach(
-                row -> csv.writeRecord(row.values().stream().map(Cells::csv).toList()));
-    }
-
-    private void table(List<String> columns, Iterator<Row> rows) {
-        List<List<String>> lines = new ArrayList<>();
-        lines.add(columns.stream().map(Terminal::printable).toList());
-        while (lines.size() <= MEASURED_ROWS && rows.hasNext()) {
-            lines.add(cells(rows.next()));
+        Printer(Field emptyText) {
+            this.emptyText = emptyText;
         }
-        int[] widths = new int[columns.size()];
-        for (List<String> line : lines) {
-            for (int i = 0; i < widths.length; i++) {
-                widths[i] = Math.max(widths[i], Terminal.width(line.get(i)));
+
+        void begin(List<String> columns) {
+            widths = new int[columns.size()];
+            if (isForPeople()) {
+                measure(columns.stream().map(Terminal::printable).toList());
+            } else if (format != null && format.csv) {
+                out().print(CsvRecords.format(columns.stream().map(Field::of).toList()));
             }
         }
-        for (int i = 0; i < lines.size(); i++) {
-            out().println(line(lines.get(i), widths));
-            if (i == 0) {
-                out().println(line(Arrays.stream(widths).mapToObj("-"::repeat).toList(), widths));
+
+        void add(Row row) {
+            if (widths.length == 0) {
+                begin(row.columns());
+            }
+            count++;
+            if (isJson()) {
+                out().print(JsonRows.object(row) + "\n");
+            } else if (!isForPeople()) {
+                out().print(CsvRecords.format(
+                        row.values().stream().map(this::field).toList()));
+            } else if (count <= MEASURED_ROWS) {
+                measure(cells(row));
+            } else {
+                printMeasured();
+                out().print(line(cells(row), widths) + "\n");
             }
         }
-        long count = lines.size() - 1L;
-        for (; rows.hasNext(); count++) {
-            out().println(line(cells(rows.next()), widths));
+
+        void finish() {
+            if (isForPeople()) {
+                printMeasured();
+                out().println(count == 1 ? "(1 row)" : "(" + count + " rows)");
+            }
+            out().flush();
         }
-        out().println(count == 1 ? "(1 row)" : "(" + count + " rows)");
+
+        private Field field(@Nullable Object value) {
+            return value == null ? Field.EMPTY : value.equals("") ? emptyText : Field.of(Cells.csv(value));
+        }
+
+        private void measure(List<String> cells) {
+            measured.add(cells);
+            Arrays.setAll(widths, i -> Math.max(widths[i], Terminal.width(cells.get(i))));
+        }
+
+        private void printMeasured() {
+            if (!measured.isEmpty()) {
+                measured.add(1, Arrays.stream(widths).mapToObj("-"::repeat).toList());
+                measured.forEach(cells -> out().print(line(cells, widths) + "\n"));
+                measured.clear();
+            }
+        }
     }
 
     private static List<String> cells(Row row) {
@@ -133,7 +141,9 @@ final class Output {
 
     private static String cell(@Nullable Object value) {
         String text = Terminal.printable(Cells.text(value));
-        return text.length() <= MAX_WIDTH ? text : text.substring(0, MAX_WIDTH - 1) + "…";
+        return text.codePointCount(0, text.length()) <= MAX_WIDTH
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, MAX_WIDTH - 1)) + "…";
     }
 
     private static String line(List<String> cells, int[] widths) {

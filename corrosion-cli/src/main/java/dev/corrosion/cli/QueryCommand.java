@@ -1,5 +1,6 @@
 package dev.corrosion.cli;
 
+import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -28,13 +29,17 @@ final class QueryCommand extends AgentCommand {
         if (file == null) {
             return super.call();
         }
-        output.printResult(DatabaseFile.query(file, sql.statement()).iterator());
+        Path database = file;
+        Statement query = sql.statement();
+        output.printResult(printer -> DatabaseFile.read(database, query, 1, rows -> rows.forEach(printer)));
         return SUCCESS;
     }
 
     @Override
     int run(CorrosionClient client) throws Exception {
-        output.printResult(client.rows(sql.statement()).toIterable().iterator());
+        Statement query = sql.statement();
+        output.printResult(
+                printer -> client.rows(query).doOnNext(printer).then().block());
         return SUCCESS;
     }
 }

@@ -1,5 +1,7 @@
 package dev.corrosion.cli;
 
+import dev.corrosion.CorrosionException;
+import dev.corrosion.client.ClientOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -36,14 +38,22 @@ final class ReloadCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        URI address = URI.create(agent.agents().get(0) + "/v1/schema/reload");
+        URI address = ClientOptions.of(agent.agents()).agents().get(0).resolve("/v1/schema/reload");
         HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection();
         connection.setRequestMethod("PUT");
         connection.setReadTimeout(TIMEOUT);
         if (agent.token() != null) {
             connection.setRequestProperty("Authorization", "Bearer " + agent.token());
         }
-        int status = connection.getResponseCode();
+        int status;
+        try {
+            status = connection.getResponseCode();
+        } catch (IOException e) {
+            throw new CorrosionException(
+                    "no agent answers at " + agent.agents().get(0) + " (" + e
+                            + "): start it, or name another with --agent",
+                    e);
+        }
         InputStream body = status == OK ? connection.getInputStream() : connection.getErrorStream();
         String text = body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8);
         if (status != OK) {

@@ -3,10 +3,12 @@ package dev.corrosion.cli;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.TextFile;
 import dev.corrosion.client.CorrosionClient;
+import java.text.Normalizer;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -14,65 +16,112 @@ import java.util.stream.Collectors;
  * Columns of a table.
  *
  * @param name name of the table
+ * @param all its columns, including generated ones
  */
-record TableShape(String name, List<Column> columns) {
+record TableShape(String name, List<Column> all) {
+
+    /** Agents answer exactly this query for every token that has access to the table. */
+    private static final String QUERY =
+            "SELECT name, type, \"notnull\", pk, hidden FROM pragma_table_xinfo(?) ORDER BY cid";
 
     /**
      * Column of a table.
      *
-     * @param isNumber whether SQLite converts text in it to numbers
-     * @param isKey whether it belongs to the primary key
+     * @param keyPosition its place in the primary key, from 1; 0 if it has none
      */
-    record Column(String name, boolean isNumber, boolean isBlob, boolean isKey, boolean isNullable) {
+    record Column(String name, ColumnKind kind, long keyPosition, boolean isNullable, boolean isGenerated) {
 
         private static Column of(Row row) {
-            String type = Cells.csv(row.get("type")).toUpperCase(Locale.ROOT);
-            boolean text = type.contains("CHAR") || type.contains("CLOB") || type.contains("TEXT");
-            boolean blob = type.isEmpty() || type.contains("BLOB");
             return new Column(
                     Cells.csv(row.get("name")),
-                    type.contains("INT") || !(text || blob),
-                    blob,
-                    row.getLong("pk") > 0,
-                    row.getLong("notnull") == 0 && row.getLong("pk") == 0);
+                    ColumnKind.of(Cells.csv(row.get("type"))),
+                    row.getLong("pk"),
+                    row.getLong("notnull") == 0 && row.getLong("pk") == 0,
+                    row.getLong("hidden") > 1);
+        }
+
+        boolean isKey() {
+            return keyPosition > 0;
         }
     }
 
     /** @throws CorrosionException if the table does not exist */
     static TableShape read(CorrosionClient client, String table) {
-        List<Row> rows = client.query(
-                Statement.of("SELECT name, type, \"notnull\", pk FROM pragma_table_info(?) ORDER BY cid", table));
+        List<Row> rows = client.query(Statement.of(QUERY, table));
         if (rows.isEmpty()) {
             throw new CorrosionException("there is no table " + table + "; 'corrosion tables' lists them");
         }
-        return new TableShape(table, rows.stream().map(Column::of).toList());
+        return new TableShape(
+                table,
+                rows.stream()
+                        .filter(row -> row.getLong("hidden") != 1)
+                        .map(Column::of)
+                        .toList());
     }
 
-    /** Finds a column by its name in any case. */
+    /** Returns the columns that can be written. */
+    List<Column> columns() {
+        return all.stream().filter(column -> !column.isGenerated()).toList();
+    }
+
+    /** Returns the columns of the primary key in its order; none for a view. */
+    List<Column> key() {
+        return all.stream()
+                .filter(Column::isKey)
+                .sorted(Comparator.comparingLong(Column::keyPosition))
+                .toList();
+    }
+
+    /** Finds a column by its exact name, or the only one that differs in case, outer spaces or the form of accents. */
     Optional<Column> find(String column) {
-        return columns.stream()
-                .filter(known -> known.name().equalsIgnoreCase(column))
-                .findFirst();
+        for (Column known : all) {
+            if (known.name().equals(column)) {
+                return Optional.of(known);
+            }
+        }
+        String wanted = plain(column);
+        List<Column> similar = all.stream()
+                .filter(known -> plain(known.name()).equalsIgnoreCase(wanted))
+                .toList();
+        return similar.size() == 1 ? Optional.of(similar.get(0)) : Optional.empty();
+    }
+
+    private static String plain(String name) {
+        return Normalizer.normalize(TextFile.strip(name), Normalizer.Form.NFC);
+    }
+
+    /** Lists the columns for a message. */
+    String describe() {
+        return columns().stream().map(Column::name).collect(Collectors.joining(", "));
     }
 
     /** Returns a statement that inserts a row unless there is one with the same key. */
     String insertMissing(List<Column> given) {
-        return insert(given) + " DO NOTHING";
+        return insert(given, 1) + " DO NOTHING";
     }
 
     /** Returns a statement that inserts a row, or updates these columns of the row with the same key. */
     String upsert(List<Column> given) {
+        return upsert(given, 1);
+    }
+
+    String upsert(List<Column> given, int rows) {
         String updates = given.stream()
                 .filter(column -> !column.isKey())
                 .map(column -> quote(column.name()) + " = excluded." + quote(column.name()))
                 .collect(Collectors.joining(", "));
-        return insert(given) + " DO " + (updates.isEmpty() ? "NOTHING" : "UPDATE SET " + updates);
+        return insert(given, rows) + " DO " + (updates.isEmpty() ? "NOTHING" : "UPDATE SET " + updates);
     }
 
-    private String insert(List<Column> given) {
-        return "INSERT INTO " + quote(name) + " (" + names(given) + ") VALUES ("
-                + String.join(", ", Collections.nCopies(given.size(), "?")) + ") ON CONFLICT ("
-                + names(columns.stream().filter(Column::isKey).toList()) + ")";
+    private String insert(List<Column> given, int rows) {
+        return "INSERT INTO " + quote(name) + " (" + names(given) + ") VALUES "
+                + String.join(", ", Collections.nCopies(rows, parameters(given))) + " ON CONFLICT (" + names(key())
+                + ")";
+    }
+
+    /** Returns a parameter for each column, in parentheses. */
+    static String parameters(List<Column> columns) {
+        return "(" + String.join(", ", Collections.nCopies(columns.size(), "?")) + ")";
     }
 
     /** Returns the names for SQL. */

@@ -5,6 +5,7 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionOptions;
+import dev.corrosion.cli.CsvRecords.Field;
 import dev.corrosion.client.CorrosionClient;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -57,7 +58,7 @@ final class WatchCommand extends AgentCommand {
             output.out()
                     .println(type.name().toLowerCase(Locale.ROOT) + ","
                             + row.values().stream()
-                                    .map(value -> '"' + Cells.csv(value).replace("\"", "\"\"") + '"')
+                                    .map(value -> new Field(Cells.csv(value), value != null).written())
                                     .collect(Collectors.joining(",")));
         }
         output.out().flush();

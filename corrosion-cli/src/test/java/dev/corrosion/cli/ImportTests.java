@@ -109,7 +109,7 @@ class ImportTests {
     @Test
     void namesLineOfError() throws IOException {
         assertThat(load("id,title,colour\n1,a,red\n", StandardCharsets.UTF_8).err())
-                .contains("has no header with the columns of the table todo: id, title, weight, data");
+                .contains("line 1: the table todo has no column colour; it has id, title, weight, data");
         assertThat(load("id,title\n1,a\n\n2,b,c\n", StandardCharsets.UTF_8).err())
                 .contains("line 4, has 3 fields, but the header has 2");
         assertThat(load("id,title\n1,a\nx,b\n", StandardCharsets.UTF_8).err())

@@ -118,7 +118,7 @@ class ListenersTests {
         assertThat(key.status()).isEqualTo(1);
         assertThat(key.err()).contains("listener mailer has no failed change with the key coffee");
         assertThat(listeners("retry").status()).isEqualTo(2);
-        assertThat(agent.run("listeners", "failed").err()).contains("--agent must come after 'failed'");
+        assertThat(agent.run("listeners", "failed").status()).isZero();
     }
 
     @Test

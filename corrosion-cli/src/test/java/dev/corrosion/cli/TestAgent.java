@@ -37,6 +37,10 @@ final class TestAgent implements AutoCloseable {
 
     /** @param tables declarations of further tables */
     TestAgent(Path directory, String tables) {
+        this(directory, tables, HttpApiOptions.DEFAULT);
+    }
+
+    TestAgent(Path directory, String tables, HttpApiOptions options) {
         database = directory.resolve("corrosion.db");
         node = Corrosion.open(CorrosionOptions.builder()
                 .database(database)
@@ -45,7 +49,7 @@ final class TestAgent implements AutoCloseable {
                 .schema(CatalogTables.SCHEMA.sql())
                 .port(0)
                 .build());
-        api = new HttpApi(node, HttpApiOptions.DEFAULT);
+        api = new HttpApi(node, options);
         server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
         port = server.address().getPort();
     }
