@@ -6,6 +6,7 @@ import dev.corrosion.postgres.catalog.NodeSchema.Index;
 import dev.corrosion.postgres.catalog.NodeSchema.IndexColumn;
 import dev.corrosion.postgres.catalog.NodeSchema.Reference;
 import dev.corrosion.postgres.catalog.NodeSchema.Relation;
+import dev.corrosion.postgres.type.JsonArray;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.SQLException;

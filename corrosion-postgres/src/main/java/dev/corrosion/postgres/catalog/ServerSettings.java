@@ -4,18 +4,25 @@ import java.util.Collections;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Settings that the server reports, which are those of PostgreSQL where they mean something to clients. */
-final class ServerSettings {
+public final class ServerSettings {
 
     /** Values by names in any case, in the order of the names. */
-    static final SortedMap<String, String> DEFAULTS = load();
+    public static final SortedMap<String, String> DEFAULTS = load();
 
     /** Version of PostgreSQL whose catalogue clients find here. */
     static final String VERSION = Objects.requireNonNull(DEFAULTS.get("server_version"));
 
     /** Result of {@code version()}. */
     static final String VERSION_TEXT = "PostgreSQL " + VERSION + " (Corrosion with SQLite)";
+
+    /** Settings of a session that {@code set_config} can also change until the end of the transaction. */
+    public interface Transactional {
+        /** Changes a setting; null stands for its default. */
+        void set(String name, @Nullable String value, boolean local);
+    }
 
     private ServerSettings() {}
 

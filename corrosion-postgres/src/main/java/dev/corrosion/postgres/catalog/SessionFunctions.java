@@ -84,10 +84,17 @@ final class SessionFunctions {
     }
 
     private @Nullable String setConfig(Arguments arguments) {
-        if (arguments.get(0) == null || arguments.get(1) == null) {
+        if (arguments.get(0) == null) {
             return null;
         }
-        session.get().settings().put(arguments.text(0).toLowerCase(Locale.ROOT), arguments.text(1));
-        return arguments.text(1);
+        String name = arguments.text(0).toLowerCase(Locale.ROOT);
+        String value = arguments.get(1) == null ? null : arguments.text(1);
+        Map<String, String> settings = session.get().settings();
+        if (settings instanceof ServerSettings.Transactional transactional) {
+            transactional.set(name, value, arguments.isTrue(2));
+        } else if (value != null) {
+            settings.put(name, value);
+        }
+        return settings.get(name);
     }
 }

@@ -2,6 +2,7 @@ package dev.corrosion.postgres.catalog;
 
 import dev.corrosion.postgres.catalog.CatalogObjects.Kind;
 import dev.corrosion.postgres.catalog.CatalogObjects.Signature;
+import dev.corrosion.postgres.type.JsonArray;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

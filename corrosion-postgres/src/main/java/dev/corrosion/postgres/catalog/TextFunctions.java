@@ -3,6 +3,7 @@ package dev.corrosion.postgres.catalog;
 import static dev.corrosion.postgres.catalog.CatalogFunction.strict;
 
 import dev.corrosion.postgres.catalog.CatalogFunction.Arguments;
+import dev.corrosion.postgres.type.JsonArray;
 import java.util.List;
 import java.util.Map;
 

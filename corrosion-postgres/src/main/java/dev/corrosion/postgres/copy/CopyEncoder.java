@@ -3,6 +3,8 @@ package dev.corrosion.postgres.copy;
 import dev.corrosion.postgres.sql.CopyOptions;
 import dev.corrosion.postgres.type.PgBuffer;
 import dev.corrosion.postgres.type.PgType;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 public interface CopyEncoder {
 
     static CopyEncoder of(CopyOptions format) {
-        return format.format() == CopyOptions.Format.BINARY ? new BinaryEncoder() : new LineEncoder(format);
+        return of(format, ZoneOffset.UTC);
+    }
+
+    static CopyEncoder of(CopyOptions format, ZoneId zone) {
+        return format.format() == CopyOptions.Format.BINARY ? new BinaryEncoder() : new LineEncoder(format, zone);
     }
 
     /**

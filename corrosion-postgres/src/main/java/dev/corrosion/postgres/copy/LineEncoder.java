@@ -4,6 +4,7 @@ import dev.corrosion.postgres.sql.CopyOptions;
 import dev.corrosion.postgres.type.PgBuffer;
 import dev.corrosion.postgres.type.PgType;
 import java.nio.charset.StandardCharsets;
+import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class LineEncoder implements CopyEncoder {
 
     private final CopyOptions format;
+    private final ZoneId zone;
     private final byte[] nullText;
 
     /** Holds one value, after its length. */
@@ -22,7 +24,8 @@ final class LineEncoder implements CopyEncoder {
     /** Number of columns of the row, since CSV has to distinguish a single empty value from the end of the data. */
     private int width;
 
-    LineEncoder(CopyOptions format) {
+    LineEncoder(CopyOptions format, ZoneId zone) {
+        this.zone = zone;
         this.format = format;
         this.nullText = format.nullText().getBytes(StandardCharsets.UTF_8);
     }
@@ -55,7 +58,7 @@ final class LineEncoder implements CopyEncoder {
             return;
         }
         value.truncate(0);
-        type.write(cell, false, value);
+        type.write(cell, false, zone, value);
         if (format.format() == CopyOptions.Format.CSV) {
             quoted(out);
         } else {

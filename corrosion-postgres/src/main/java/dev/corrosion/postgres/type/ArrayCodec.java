@@ -3,6 +3,8 @@ package dev.corrosion.postgres.type;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,11 @@ final class ArrayCodec implements Codec {
 
     @Override
     public void writeText(Object value, PgBuffer out) {
+        writeText(value, ZoneOffset.UTC, out);
+    }
+
+    @Override
+    public void writeText(Object value, ZoneId zone, PgBuffer out) {
         out.writeByte('{');
         boolean first = true;
         PgBuffer cell = new PgBuffer();
@@ -31,7 +38,7 @@ final class ArrayCodec implements Codec {
                 out.writeText("NULL");
             } else {
                 cell.truncate(0);
-                element.codec().writeText(item, cell);
+                element.codec().writeText(item, zone, cell);
                 out.writeText(ArrayText.quoted(new String(cell.array(), 0, cell.size(), UTF_8)));
             }
         }
@@ -56,7 +63,7 @@ final class ArrayCodec implements Codec {
         if (value instanceof String text) {
             try {
                 return JsonArray.parse(text);
-            } catch (IllegalArgumentException e) {
+            } catch (PgException e) {
                 throw Codec.misfit(value, element.typeName() + "[]");
             }
         }
@@ -65,9 +72,14 @@ final class ArrayCodec implements Codec {
 
     @Override
     public Object parse(String text) {
+        return parse(text, ZoneOffset.UTC);
+    }
+
+    @Override
+    public Object parse(String text, ZoneId zone) {
         StringBuilder json = new StringBuilder("[");
         for (String item : ArrayText.split(text)) {
-            append(item == null ? null : element.codec().parse(item), json);
+            append(item == null ? null : element.codec().parse(item, zone), json);
         }
         return json.append(']').toString();
     }

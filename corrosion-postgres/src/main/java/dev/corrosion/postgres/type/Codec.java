@@ -1,6 +1,7 @@
 package dev.corrosion.postgres.type;
 
 import java.nio.ByteBuffer;
+import java.time.ZoneId;
 
 /** Converts between the values of SQLite and the two formats of a type. */
 interface Codec {
@@ -8,11 +9,21 @@ interface Codec {
     /** Writes a value as text. */
     void writeText(Object value, PgBuffer out);
 
+    /** Writes a value as text for a session in a time zone. */
+    default void writeText(Object value, ZoneId zone, PgBuffer out) {
+        writeText(value, out);
+    }
+
     /** Writes a value in the binary format. */
     void writeBinary(Object value, PgBuffer out);
 
     /** Reads a value that a client sent as text. */
     Object parse(String text);
+
+    /** Reads a text of a session in a time zone. */
+    default Object parse(String text, ZoneId zone) {
+        return parse(text);
+    }
 
     /** Reads a value in the binary format, up to the limit of the buffer. */
     Object read(ByteBuffer in);
@@ -38,7 +49,7 @@ interface Codec {
         return new PgException("22P03", "incorrect binary data format for type " + type);
     }
 
-    private static String excerpt(Object value) {
+    static String excerpt(Object value) {
         String text = value.toString();
         return text.length() > 100 ? text.substring(0, 100) + "..." : text;
     }

@@ -47,23 +47,23 @@ final class DateCodec implements Codec {
 
     @Override
     public Object parse(String text) {
-        DateTimeText found;
-        try {
-            found = DateTimeText.parse(text.strip());
-        } catch (DateTimeException e) {
-            throw new PgException("22008", "no such date or time: \"" + text + '"');
+        return storable(LocalDate.ofEpochDay(DateTimeText.input(text, NAME).day()))
+                .toString();
+    }
+
+    /** The texts of other years would not sort by time. */
+    static LocalDate storable(LocalDate date) {
+        if (date.getYear() < 1 || date.getYear() > 9999) {
+            throw new PgException("22008", "the year must be from 1 to 9999: " + date);
         }
-        if (found == null) {
-            throw invalid(text, NAME);
-        }
-        return LocalDate.ofEpochDay(found.day()).toString();
+        return date;
     }
 
     static PgException invalid(String text, String type) {
-        String shown = text.length() > 100 ? text.substring(0, 100) + "..." : text;
+
         return new PgException(
                 "22007",
-                "not a value of type " + type + ": \"" + shown
+                "not a value of type " + type + ": \"" + Codec.excerpt(text)
                         + "\"; write dates and times like 2026-03-01 08:30:00+00");
     }
 
@@ -76,6 +76,6 @@ final class DateCodec implements Codec {
         if (day == Integer.MAX_VALUE || day == Integer.MIN_VALUE) {
             throw new PgException("22008", "infinite dates are not supported; use NULL");
         }
-        return LocalDate.ofEpochDay(day + TimestampCodec.EPOCH_DAY).toString();
+        return storable(LocalDate.ofEpochDay(day + TimestampCodec.EPOCH_DAY)).toString();
     }
 }

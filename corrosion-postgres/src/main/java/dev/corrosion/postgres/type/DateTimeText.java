@@ -4,8 +4,8 @@ import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.ZoneId;
-import java.util.Locale;
+import java.time.ZoneOffset;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +22,30 @@ record DateTimeText(long day, long nanos, int offset) {
     private static final int DATE_LENGTH = 10;
     private static final int MAX_FRACTION = 9;
     private static final long SECOND = 1_000_000_000;
+
+    /** Month, day or hour with one digit. */
+    private static final Pattern SHORT_FIELD =
+            Pattern.compile("(?<=^|^\\d{4}-|^\\d{4}-\\d{1,2}-|\\d[ T])\\d(?![\\d.])");
+
+    /** Reads the text of a client for a type. Drivers add an offset even to a date or a time of day. */
+    static DateTimeText input(String text, String type) {
+        String stripped = text.strip();
+        try {
+            DateTimeText found = read(stripped.equalsIgnoreCase("epoch") ? "1970-01-01 Z" : stripped, type);
+            found = found != null ? found : read(SHORT_FIELD.matcher(stripped).replaceAll("0$0"), type);
+            if (found == null) {
+                throw DateCodec.invalid(text, type);
+            }
+            return found;
+        } catch (DateTimeException e) {
+            throw new PgException("22008", "no such date or time: \"" + Codec.excerpt(text) + '"');
+        }
+    }
+
+    private static @Nullable DateTimeText read(String text, String type) {
+        DateTimeText found = parse(text);
+        return type.equals(TimeCodec.NAME) && (found == null || found.nanos == NONE) ? parseTime(text, 0, 0) : found;
+    }
 
     /**
      * Reads a text that begins with a date.
@@ -41,6 +65,11 @@ record DateTimeText(long day, long nanos, int offset) {
             return new DateTimeText(day, NONE, NONE);
         }
         char separator = text.charAt(DATE_LENGTH);
+        if (separator == '+' || (separator == ' ' && digits(text, DATE_LENGTH + 1, 1) < 0)) {
+            return withOffset(
+                    new DateTimeText(day, NONE, NONE),
+                    text.substring(DATE_LENGTH).strip());
+        }
         return separator == 'T' || separator == ' ' || separator == 't' ? parseTime(text, DATE_LENGTH + 1, day) : null;
     }
 
@@ -109,7 +138,10 @@ record DateTimeText(long day, long nanos, int offset) {
             return inRegion(local, zone);
         }
         String digits = zone.substring(1).replace(":", "");
-        int hours = digits(digits, 0, digits.length() == 1 ? 1 : 2);
+        if (zone.length() == 2 || zone.indexOf(':') == 2) {
+            digits = "0" + digits;
+        }
+        int hours = digits(digits, 0, 2);
         int minutes = digits.length() > 2 ? digits(digits, 2, 2) : 0;
         int seconds = digits.length() > 4 ? digits(digits, 4, 2) : 0;
         if ((hours | minutes | seconds) < 0 || digits.length() > 6) {
@@ -125,9 +157,8 @@ record DateTimeText(long day, long nanos, int offset) {
         if (!zone.equalsIgnoreCase("UTC") && !zone.equalsIgnoreCase("GMT") && zone.indexOf('/') < 0) {
             return null;
         }
-        ZoneId region = zone.indexOf('/') < 0 ? ZoneId.of(zone.toUpperCase(Locale.ROOT)) : ZoneId.of(zone);
-        int offset = local.local().atZone(region).getOffset().getTotalSeconds();
-        return new DateTimeText(local.day, local.nanos, offset);
+        long instant = TimeZones.instant(local.local(), TimeZones.named(zone)).getEpochSecond();
+        return new DateTimeText(local.day, local.nanos, (int) (local.local().toEpochSecond(ZoneOffset.UTC) - instant));
     }
 
     /** Returns a number, or -1 if there are other characters. */
@@ -150,14 +181,10 @@ record DateTimeText(long day, long nanos, int offset) {
         return c >= '0' && c <= '9';
     }
 
-    boolean hasTime() {
-        return nanos != NONE;
-    }
-
     /** Returns the time as it was written. */
     LocalDateTime local() {
         return LocalDateTime.ofEpochSecond(
-                day * 86_400 + nanosOfDay() / SECOND, (int) (nanosOfDay() % SECOND), java.time.ZoneOffset.UTC);
+                day * 86_400 + nanosOfDay() / SECOND, (int) (nanosOfDay() % SECOND), ZoneOffset.UTC);
     }
 
     /** Returns the time in UTC, which is also taken for a time without a zone. */

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.type;
 
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -23,8 +24,7 @@ final class FloatCodec implements Codec {
         if (value instanceof Long || value instanceof Integer) {
             out.writeDigits(((Number) value).longValue());
         } else {
-            double real = real(value);
-            out.writeText(single ? FloatText.of(Float.toString((float) real)) : FloatText.of(Double.toString(real)));
+            out.writeText(FloatText.of(real(value), single));
         }
     }
 
@@ -68,7 +68,7 @@ final class FloatCodec implements Codec {
             throw Codec.invalid(number, name);
         }
         double real = single ? Float.parseFloat(number) : Double.parseDouble(number);
-        if (Double.isInfinite(real)) {
+        if (Double.isInfinite(real) || (real == 0 && new BigDecimal(number).signum() != 0)) {
             throw Codec.outOfRange(number, name);
         }
         return real;

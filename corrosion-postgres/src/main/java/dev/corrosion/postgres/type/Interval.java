@@ -33,7 +33,7 @@ public record Interval(int months, int days, long micros) {
             String stripped = text.strip();
             return stripped.startsWith("P") ? parseIso(stripped) : parseFields(stripped);
         } catch (ArithmeticException | NumberFormatException e) {
-            throw new PgException("22015", "the interval is too long: \"" + text + '"');
+            throw new PgException("22015", "a field of the interval is out of range: \"" + text + '"');
         }
     }
 
@@ -83,6 +83,9 @@ public record Interval(int months, int days, long micros) {
 
     private static Interval clock(Matcher m) {
         String seconds = m.group(4);
+        if (Integer.parseInt(m.group(3)) > 59 || (seconds != null && Double.parseDouble(seconds) >= 61)) {
+            throw new ArithmeticException();
+        }
         long micros = Long.parseLong(m.group(2)) * HOUR
                 + Long.parseLong(m.group(3)) * 60 * SECOND
                 + (seconds == null ? 0 : scaled(new BigDecimal(seconds), SECOND));

@@ -1,165 +1,84 @@
 package dev.corrosion.postgres.type;
 
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.io.JsonStringEncoder;
 
-/** Reads and writes arrays in JSON, the form in which SQLite has arrays. Elements that are arrays or objects stay JSON. */
-final class JsonArray {
+/** Arrays as JSON texts, the form in which SQL for SQLite has them. */
+public final class JsonArray {
 
-    private final String json;
-    private int at;
-
-    private JsonArray(String json) {
-        this.json = json;
-    }
+    private JsonArray() {}
 
     /**
-     * Returns the elements as values of SQLite.
+     * Returns the elements as values of SQLite. Those that are arrays or objects stay JSON.
      *
-     * @throws IllegalArgumentException if the text is no JSON array
+     * @throws PgException if the text is no array
      */
-    static List<@Nullable Object> parse(String json) {
-        JsonArray reader = new JsonArray(json);
-        List<@Nullable Object> elements = reader.elements();
-        reader.skipSpaces();
-        if (reader.at < json.length()) {
-            throw new IllegalArgumentException("text after the array");
-        }
-        return elements;
-    }
-
-    private List<@Nullable Object> elements() {
-        List<@Nullable Object> elements = new ArrayList<>();
-        expect('[');
-        if (peek() == ']') {
-            at++;
+    public static List<@Nullable Object> parse(String json) {
+        try (JsonParser parser = JsonCodec.FACTORY.createParser(ObjectReadContext.empty(), json.toCharArray())) {
+            if (parser.nextToken() != JsonToken.START_ARRAY) {
+                throw Codec.invalid(json, "array");
+            }
+            List<@Nullable Object> elements = new ArrayList<>();
+            for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
+                elements.add(value(parser, token, json));
+            }
+            if (parser.nextToken() != null) {
+                throw Codec.invalid(json, "array");
+            }
             return elements;
-        }
-        while (true) {
-            elements.add(element());
-            if (peek() == ']') {
-                at++;
-                return elements;
-            }
-            expect(',');
+        } catch (JacksonException e) {
+            throw Codec.invalid(json, "array");
         }
     }
 
-    private @Nullable Object element() {
-        char c = peek();
-        if (c == '"') {
-            return string();
-        } else if (c == '[' || c == '{') {
-            return nested();
-        }
-        int start = at;
-        while (at < json.length() && ",] \n\r\t".indexOf(json.charAt(at)) < 0) {
-            at++;
-        }
-        String word = json.substring(start, at);
-        return switch (word) {
-            case "null" -> null;
-            case "true" -> 1L;
-            case "false" -> 0L;
-            default -> number(word);
+    private static @Nullable Object value(JsonParser parser, JsonToken token, String json) {
+        return switch (token) {
+            case VALUE_NULL -> null;
+            case VALUE_TRUE -> 1L;
+            case VALUE_FALSE -> 0L;
+            case VALUE_NUMBER_INT -> parser.getLongValue();
+            case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
+            case VALUE_STRING -> parser.getString();
+            default -> {
+                int start = (int) parser.currentTokenLocation().getCharOffset();
+                yield json.substring(
+                        start, (int) parser.skipChildren().currentLocation().getCharOffset());
+            }
         };
     }
 
-    private static Object number(String word) {
-        return word.indexOf('.') < 0 && word.indexOf('e') < 0 && word.indexOf('E') < 0
-                ? (Object) Long.parseLong(word)
-                : (Object) Double.parseDouble(word);
-    }
-
-    private String nested() {
-        int start = at;
-        int depth = 0;
-        do {
-            char c = peek();
-            if (c == '"') {
-                string();
-                continue;
-            }
-            depth += c == '[' || c == '{' ? 1 : c == ']' || c == '}' ? -1 : 0;
-            at++;
-        } while (depth > 0);
-        return json.substring(start, at);
-    }
-
-    private String string() {
-        StringBuilder text = new StringBuilder();
-        at++;
-        while (true) {
-            char c = next();
-            if (c == '"') {
-                return text.toString();
-            }
-            text.append(c == '\\' ? escaped() : c);
-        }
-    }
-
-    private char escaped() {
-        char c = next();
-        return switch (c) {
-            case 'b' -> '\b';
-            case 'f' -> '\f';
-            case 'n' -> '\n';
-            case 'r' -> '\r';
-            case 't' -> '\t';
-            case 'u' -> {
-                if (at + 4 > json.length()) {
-                    throw new IllegalArgumentException("truncated escape");
+    public static String write(List<? extends @Nullable Object> elements) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = JsonCodec.FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+            json.writeStartArray();
+            for (Object element : elements) {
+                if (element instanceof Double number) {
+                    json.writeNumber(number);
+                } else if (element instanceof Number number) {
+                    json.writeNumber(number.longValue());
+                } else if (element == null) {
+                    json.writeNull();
+                } else {
+                    json.writeString(element.toString());
                 }
-                at += 4;
-                yield (char) Integer.parseInt(json, at - 4, at, 16);
             }
-            default -> c;
-        };
-    }
-
-    private void expect(char expected) {
-        if (peek() != expected) {
-            throw new IllegalArgumentException("no " + expected + " at " + at);
+            json.writeEndArray();
         }
-        at++;
-    }
-
-    private char peek() {
-        skipSpaces();
-        if (at >= json.length()) {
-            throw new IllegalArgumentException("truncated");
-        }
-        return json.charAt(at);
-    }
-
-    private char next() {
-        if (at >= json.length()) {
-            throw new IllegalArgumentException("truncated");
-        }
-        return json.charAt(at++);
-    }
-
-    private void skipSpaces() {
-        while (at < json.length() && " \n\r\t".indexOf(json.charAt(at)) >= 0) {
-            at++;
-        }
+        return text.toString();
     }
 
     /** Appends a text in quotes. */
-    static void quote(String text, StringBuilder out) {
-        out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                out.append('\\').append(c);
-            } else if (c < ' ') {
-                out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-            } else {
-                out.append(c);
-            }
-        }
+    public static void quote(String text, StringBuilder out) {
+        JsonStringEncoder.getInstance().quoteAsString(text, out.append('"'));
         out.append('"');
     }
 }

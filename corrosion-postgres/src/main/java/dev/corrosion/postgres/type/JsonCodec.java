@@ -1,9 +1,20 @@
 package dev.corrosion.postgres.type;
 
 import java.nio.ByteBuffer;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 
 /** JSON as text. The binary format of jsonb begins with a version number. */
 final class JsonCodec implements Codec {
+
+    static final JsonFactory FACTORY = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(1000).build())
+            .build();
 
     private static final int VERSION = 1;
 
@@ -32,7 +43,11 @@ final class JsonCodec implements Codec {
 
     @Override
     public Object parse(String value) {
-        if (!JsonSyntax.isValid(value)) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), value)) {
+            if (parser.nextToken() == null || parser.skipChildren().nextToken() != null) {
+                throw Codec.invalid(value, name);
+            }
+        } catch (JacksonException e) {
             throw Codec.invalid(value, name);
         }
         return text.parse(value);

@@ -1,6 +1,8 @@
 package dev.corrosion.postgres.type;
 
 import java.nio.ByteBuffer;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -180,8 +182,13 @@ public enum PgType {
      * @throws PgException if it cannot be converted without loss
      */
     public byte[] encode(Object value, boolean binary) {
+        return encode(value, binary, ZoneOffset.UTC);
+    }
+
+    /** Encodes a value for a session in a time zone. */
+    public byte[] encode(Object value, boolean binary, ZoneId zone) {
         PgBuffer out = new PgBuffer();
-        encode(value, binary, out);
+        encode(value, binary, zone, out);
         return out.toByteArray();
     }
 
@@ -192,6 +199,11 @@ public enum PgType {
      * @throws PgException if it cannot be converted without loss; the buffer is then as before
      */
     public void write(@Nullable Object value, boolean binary, PgBuffer out) {
+        write(value, binary, ZoneOffset.UTC, out);
+    }
+
+    /** Writes a cell for a session in a time zone. */
+    public void write(@Nullable Object value, boolean binary, ZoneId zone, PgBuffer out) {
         if (value == null) {
             out.writeInt(-1);
             return;
@@ -199,7 +211,7 @@ public enum PgType {
         int start = out.size();
         out.writeInt(0);
         try {
-            encode(value, binary, out);
+            encode(value, binary, zone, out);
         } catch (PgException e) {
             out.truncate(start);
             throw e;
@@ -207,11 +219,11 @@ public enum PgType {
         out.setInt(start, out.size() - start - Integer.BYTES);
     }
 
-    private void encode(Object value, boolean binary, PgBuffer out) {
+    private void encode(Object value, boolean binary, ZoneId zone, PgBuffer out) {
         if (binary) {
             codec.writeBinary(value, out);
         } else {
-            codec.writeText(value, out);
+            codec.writeText(value, zone, out);
         }
     }
 
@@ -224,6 +236,11 @@ public enum PgType {
         return decode(ByteBuffer.wrap(value), binary);
     }
 
+    /** Decodes a parameter of a session in a time zone. */
+    public Object decode(byte[] value, boolean binary, ZoneId zone) {
+        return binary ? decode(value, true) : parse(TextCodec.decode(ByteBuffer.wrap(value)), zone);
+    }
+
     /** Decodes the remaining bytes of a buffer. */
     public Object decode(ByteBuffer value, boolean binary) {
         return binary ? codec.read(value) : codec.parse(TextCodec.decode(value));
@@ -232,6 +249,11 @@ public enum PgType {
     /** Reads a literal of this type to the value that SQLite stores. */
     public Object parse(String text) {
         return codec.parse(text);
+    }
+
+    /** Reads a literal of a session in a time zone. */
+    public Object parse(String text, ZoneId zone) {
+        return codec.parse(text, zone);
     }
 
     Codec codec() {

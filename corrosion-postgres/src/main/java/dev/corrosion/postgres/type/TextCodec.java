@@ -19,7 +19,7 @@ final class TextCodec implements Codec {
         if (value instanceof String text) {
             out.writeText(text);
         } else if (value instanceof Double real) {
-            out.writeText(FloatText.of(real.toString()));
+            out.writeText(FloatText.of(real, false));
         } else if (value instanceof Number number) {
             out.writeDigits(number.longValue());
         } else {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Times of day. */
 final class TimeCodec implements Codec {
 
-    private static final String NAME = "time";
+    static final String NAME = "time";
     private static final long DAY_MICROS = 86_400_000_000L;
 
     @Override
@@ -40,11 +40,7 @@ final class TimeCodec implements Codec {
 
     @Override
     public Object parse(String text) {
-        LocalTime time = read(text.strip());
-        if (time == null) {
-            throw DateCodec.invalid(text, NAME);
-        }
-        return time.toString();
+        return LocalTime.ofNanoOfDay(DateTimeText.input(text, NAME).nanos()).toString();
     }
 
     @Override

@@ -5,12 +5,12 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoField;
-import java.util.Locale;
 
 /**
- * Timestamps: ISO text, or the milliseconds since 1970 that other programs write. The time zone of sessions is UTC. The binary format has
+ * Timestamps: ISO text, or the milliseconds since 1970 that other programs write. Stored text without a zone is in UTC. The binary format has
  * microseconds; further digits are cut there.
  */
 final class TimestampCodec implements Codec {
@@ -30,15 +30,22 @@ final class TimestampCodec implements Codec {
 
     @Override
     public void writeText(Object value, PgBuffer out) {
-        if (zoned && value instanceof String text && InstantText.write(text, out)) {
+        writeText(value, ZoneOffset.UTC, out);
+    }
+
+    @Override
+    public void writeText(Object value, ZoneId zone, PgBuffer out) {
+        if (zoned && zone.equals(ZoneOffset.UTC) && value instanceof String text && InstantText.write(text, out)) {
             return;
         }
-        LocalDateTime time = utc(value);
+        LocalDateTime utc = utc(value);
+        ZoneOffset offset = zoned ? zone.getRules().getOffset(utc.toInstant(ZoneOffset.UTC)) : ZoneOffset.UTC;
+        LocalDateTime time = utc.plusSeconds(offset.getTotalSeconds());
         TimeText.write(time.toLocalDate(), out);
         out.writeByte(' ');
         TimeText.write(time.toLocalTime(), out);
         if (zoned) {
-            out.writeText("+00");
+            out.writeText(TimeZones.text(offset));
         }
         if (time.getYear() <= 0) {
             out.writeText(" BC");
@@ -87,24 +94,21 @@ final class TimestampCodec implements Codec {
     /** Returns the text that the product stores for an {@link Instant} or {@link LocalDateTime}. */
     @Override
     public Object parse(String text) {
-        String stripped = text.strip();
-        if (stripped.toLowerCase(Locale.ROOT).equals("epoch")) {
-            return stored(LocalDateTime.ofEpochSecond(0, 0, ZoneOffset.UTC));
-        }
-        DateTimeText found;
-        try {
-            found = DateTimeText.parse(stripped);
-        } catch (DateTimeException e) {
-            throw new PgException("22008", "no such date or time: \"" + text + '"');
-        }
-        if (found == null) {
-            throw DateCodec.invalid(text, name);
+        return parse(text, ZoneOffset.UTC);
+    }
+
+    @Override
+    public Object parse(String text, ZoneId zone) {
+        DateTimeText found = DateTimeText.input(text, name);
+        if (zoned && found.offset() == DateTimeText.NONE) {
+            return stored(LocalDateTime.ofInstant(TimeZones.instant(found.local(), zone), ZoneOffset.UTC));
         }
         // PostgreSQL ignores the zone in a timestamp without one
         return stored(zoned ? found.utc() : found.local());
     }
 
     private String stored(LocalDateTime time) {
+        DateCodec.storable(time.toLocalDate());
         return zoned ? time.toInstant(ZoneOffset.UTC).toString() : time.toString();
     }
 
