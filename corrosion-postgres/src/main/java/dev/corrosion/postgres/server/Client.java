@@ -9,4 +9,4 @@ import java.util.Map;
  *
  * @param parameters what it requested when it connected, such as its time zone
  */
-record Client(Catalog.SessionInfo info, SqlAccess access, Map<String, String> parameters) {}
+record Client(Catalog.SessionInfo info, SqlAccess access, boolean mayWrite, Map<String, String> parameters) {}

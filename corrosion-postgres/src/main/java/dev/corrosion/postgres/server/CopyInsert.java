@@ -62,7 +62,7 @@ final class CopyInsert implements AutoCloseable {
     private Object decode(int column, byte[] field) {
         PgType type = statement.parameters().get(column);
         try {
-            return (type == null ? PgType.TEXT : type).decode(field, binary);
+            return (type == null ? PgType.TEXT : type).decode(field, binary, statements.zone());
         } catch (PgException e) {
             throw new PgException(e.sqlState(), e.getMessage() + ", row " + count + ", column " + (column + 1));
         }
@@ -77,7 +77,7 @@ final class CopyInsert implements AutoCloseable {
     private void write() throws SQLException {
         PreparedStatement open = insert;
         if (open == null) {
-            open = statements.writing().prepareStatement(statement.sql());
+            open = statements.transaction().writing(false).prepareStatement(statement.sql());
             insert = open;
             running.use(open);
         }

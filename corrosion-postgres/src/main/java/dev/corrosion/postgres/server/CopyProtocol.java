@@ -34,7 +34,7 @@ final class CopyProtocol {
     /** Runs a statement and returns the tag for CommandComplete. */
     String run(Translated translated) throws IOException, SQLException {
         statements.transaction().requireIntact();
-        statements.requireAccess(translated.statement());
+        statements.requireAccess(translated);
         CopyOptions options = translated.statement().copy();
         if (options == null) {
             throw new IllegalStateException("COPY without options: " + translated.statement());
@@ -57,8 +57,11 @@ final class CopyProtocol {
 
     private long send(Translated translated, CopyOptions options) throws IOException, SQLException {
         MessageWriter out = wire.out();
-        CopyEncoder encoder = CopyEncoder.of(options);
+        CopyEncoder encoder = CopyEncoder.of(options, statements.zone());
         long count = 0;
+        if (translated.locks()) {
+            statements.transaction().writing(translated.nowait());
+        }
         try (PreparedStatement statement = statements
                 .transaction()
                 .reading()

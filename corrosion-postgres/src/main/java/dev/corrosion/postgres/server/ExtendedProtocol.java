@@ -105,7 +105,7 @@ final class ExtendedProtocol {
         Prepared prepared = objects.statement(message.readString());
         text = prepared.translated().text();
         int size = message.remaining();
-        List<@Nullable Object> parameters = prepared.readParameters(message);
+        List<@Nullable Object> parameters = prepared.readParameters(message, statements.zone());
         Formats formats = Formats.read(message);
         message.requireEnd();
         objects.add(portal, new Portal(prepared, parameters, formats, size));

@@ -11,6 +11,9 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +29,14 @@ final class JdbcResult implements Result {
     /** Size from which the growth of a buffer counts. */
     private static final int LARGE_BUFFER = 256 << 10;
 
+    /** Size of the rows that a result may keep in memory. */
+    private static final int MAX_KEPT = 16 << 20;
+
+    /** Memory that a value needs in addition to its bytes. */
+    private static final int OVERHEAD = 32;
+
     private final Translated translated;
+    private final ZoneId zone;
     private final Connection connection;
     private final Running running;
     private final PreparedStatement statement;
@@ -39,9 +49,13 @@ final class JdbcResult implements Result {
     /** Number of rows that were changed or sent. */
     private long count;
 
+    /** Values of the remaining rows, if they have been read in advance. */
+    private @Nullable Iterator<@Nullable Object> kept;
+
     private boolean closed;
 
-    private JdbcResult(Translated translated, Connection connection, Running running) throws SQLException {
+    private JdbcResult(Translated translated, Connection connection, ZoneId zone, Running running) throws SQLException {
+        this.zone = zone;
         this.translated = translated;
         this.connection = connection;
         this.running = running;
@@ -60,10 +74,11 @@ final class JdbcResult implements Result {
             List<@Nullable Object> parameters,
             @Nullable ResultColumns known,
             boolean sameSchema,
+            ZoneId zone,
             Running running)
             throws SQLException {
         running.check();
-        JdbcResult result = new JdbcResult(translated, connection, running);
+        JdbcResult result = new JdbcResult(translated, connection, zone, running);
         try {
             result.start(parameters, known, sameSchema);
             return result;
@@ -130,17 +145,42 @@ final class JdbcResult implements Result {
             PgBuffer body = out.begin('D').writeShort(width);
             for (int i = 0; i < width; i++) {
                 try (HeapMeter meter = new HeapMeter()) {
-                    shape.type(i).write(read(from, i + 1, body, meter), formats.isBinary(i), body);
+                    Object value = kept == null ? read(from, i + 1, body, meter) : kept.next();
+                    shape.type(i).write(value, formats.isBinary(i), zone, body);
                 }
             }
             out.end();
             count++;
-            if (!from.next()) {
+            if (kept == null ? !from.next() : !kept.hasNext()) {
                 close();
                 return true;
             }
         }
         return false;
+    }
+
+    /** Reads the remaining rows, in which SQLite would otherwise show the later writes of the same transaction. */
+    void keepRows() throws SQLException {
+        ResultSet from = rows;
+        if (from == null || columns == null || kept != null) {
+            return;
+        }
+        List<@Nullable Object> values = new ArrayList<>();
+        long size = 0;
+        try (HeapMeter meter = new HeapMeter()) {
+            do {
+                for (int i = 1; i <= columns.names().size(); i++) {
+                    Object value = meter.read(from, i);
+                    values.add(value);
+                    size += OVERHEAD + HeapMeter.sizeOf(value);
+                }
+                if (size > MAX_KEPT) {
+                    throw new PgException(
+                            "54000", "an open result has more than 16 MB left: read or close it before the next write");
+                }
+            } while (from.next());
+        }
+        kept = values.iterator();
     }
 
     @Override
@@ -174,6 +214,7 @@ final class JdbcResult implements Result {
     private void closeRows() {
         ResultSet open = rows;
         rows = null;
+        kept = null;
         if (open != null) {
             Translated.closeQuietly(open);
         }

@@ -4,6 +4,7 @@ import dev.corrosion.postgres.protocol.Message;
 import dev.corrosion.postgres.sql.PgStatement;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,8 @@ final class Prepared {
         return parameters;
     }
 
-    @Nullable ResultColumns columns() {
+    @Nullable
+    ResultColumns columns() {
         return columns;
     }
 
@@ -70,7 +72,7 @@ final class Prepared {
     }
 
     /** Reads the formats, the number of the parameters and their values. */
-    List<@Nullable Object> readParameters(Message message) {
+    List<@Nullable Object> readParameters(Message message, ZoneId zone) {
         Formats formats = Formats.read(message);
         int count = message.readShort();
         if (count != parameters.size()) {
@@ -81,7 +83,7 @@ final class Prepared {
         List<@Nullable Object> values = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             byte[] value = message.readValue();
-            values.add(value == null ? null : parameters.get(i).decode(value, formats.isBinary(i)));
+            values.add(value == null ? null : parameters.get(i).decode(value, formats.isBinary(i), zone));
         }
         return values;
     }

@@ -14,16 +14,23 @@ final class Running {
 
     private static final Logger log = LoggerFactory.getLogger(Running.class);
 
+    private static final String LOCKED =
+            "could not obtain the lock in time: another transaction has the node's writer; try again";
+
     private @Nullable Thread thread;
     private @Nullable Statement statement;
     private long deadline;
+
+    /** End of the time for which the statement may wait for the writer. */
+    private @Nullable Long lockDeadline;
 
     /** Why the statement was cancelled. */
     private volatile @Nullable String reason;
 
     /** Part of a statement. */
     interface Work<T> {
-        @Nullable T run() throws IOException, SQLException;
+        @Nullable
+        T run() throws IOException, SQLException;
     }
 
     /** Runs a part of a statement, which can be cancelled meanwhile. */
@@ -55,7 +62,13 @@ final class Running {
         deadline = System.nanoTime() + timeout.toNanos();
     }
 
+    /** Limits the wait for the writer that follows; zero ends the limit. */
+    synchronized void limitWait(Duration timeout) {
+        lockDeadline = timeout.isZero() ? null : System.nanoTime() + timeout.toNanos();
+    }
+
     private synchronized void end() {
+        lockDeadline = null;
         if (reason != null) {
             boolean interrupted = Thread.interrupted();
             log.trace("The statement was cancelled, interrupted: {}", interrupted);
@@ -87,6 +100,8 @@ final class Running {
     synchronized void cancelIfLate() {
         if (thread != null && System.nanoTime() - deadline > 0) {
             cancel("the statement exceeded its timeout");
+        } else if (lockDeadline != null && System.nanoTime() - lockDeadline > 0) {
+            cancel(LOCKED);
         }
     }
 
@@ -94,7 +109,7 @@ final class Running {
     void check() {
         String why = reason;
         if (why != null) {
-            throw new PgException("57014", why);
+            throw new PgException(why.equals(LOCKED) ? "55P03" : "57014", why);
         }
     }
 }

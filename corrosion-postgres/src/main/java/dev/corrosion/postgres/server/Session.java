@@ -1,6 +1,7 @@
 package dev.corrosion.postgres.server;
 
 import dev.corrosion.http.AccessToken;
+import dev.corrosion.http.AccessToken.Scope;
 import dev.corrosion.postgres.catalog.Catalog;
 import dev.corrosion.postgres.protocol.FatalException;
 import dev.corrosion.postgres.protocol.Message;
@@ -110,7 +111,8 @@ final class Session implements Runnable {
             Catalog.SessionInfo info = new Catalog.SessionInfo(user, database, id);
             wire.in().setMaxLength(backend.limits().messageBytes());
             wire.keepOpen();
-            serve(new Client(info, backend.access(token), parameters));
+            serve(new Client(
+                    info, backend.access(token), token == null || token.scopes().contains(Scope.WRITE), parameters));
         } finally {
             sessions.leave();
         }
@@ -118,7 +120,7 @@ final class Session implements Runnable {
 
     private void serve(Client client) throws IOException {
         SessionObjects objects = new SessionObjects(backend.limits());
-        Settings settings = Settings.of(client, backend.limits().statementTimeout());
+        Settings settings = new Settings(client, backend.limits().statementTimeout());
         SettingsReport report = new SettingsReport(settings);
         try (Channels channels = new Channels(backend, wire, id);
                 Statements statements = new Statements(backend, client, settings, channels, objects, running)) {
@@ -154,6 +156,8 @@ final class Session implements Runnable {
                 }
             }
             objects.closePortals();
+            statements.transaction().rollBack();
+            flush();
         } catch (EOFException e) {
             log.debug("A PostgreSQL client is gone: {}", e.getMessage());
         }

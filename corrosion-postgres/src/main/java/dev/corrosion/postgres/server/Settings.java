@@ -1,27 +1,28 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.postgres.catalog.ServerSettings;
+import dev.corrosion.postgres.protocol.FatalException;
 import dev.corrosion.postgres.type.PgException;
+import dev.corrosion.postgres.type.TimeZones;
 import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.AbstractMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Settings of a session, as of SET and SHOW. Clients set many that mean nothing here, so any name is accepted. Refused is only what
- * would make a client misread values.
- */
-final class Settings {
+/** Settings of a session, as of SET and SHOW. Their changes are part of the transaction. Not thread-safe. */
+final class Settings extends AbstractMap<String, String> implements ServerSettings.Transactional {
 
-    static final String SERVER_VERSION = "17.0 (Corrosion)";
-
-    private static final String STATEMENT_TIMEOUT = "statement_timeout";
+    static final String ISOLATION = "transaction_isolation";
+    static final String READ_ONLY = "transaction_read_only";
 
     /** Settings that the server reports when a session begins and after a change. Drivers know them by this spelling. */
     static final List<String> REPORTED = List.of(
@@ -39,221 +40,174 @@ final class Settings {
             "integer_datetimes",
             "standard_conforming_strings");
 
-    private static final Map<String, String> DEFAULTS = Map.ofEntries(
-            Map.entry("server_version", SERVER_VERSION),
-            Map.entry("server_version_num", "170000"),
-            Map.entry("server_encoding", "UTF8"),
-            Map.entry("client_encoding", "UTF8"),
-            Map.entry("application_name", ""),
-            Map.entry("default_transaction_read_only", "off"),
-            Map.entry("default_transaction_isolation", "read committed"),
-            Map.entry("transaction_isolation", "read committed"),
-            Map.entry("transaction_read_only", "off"),
-            Map.entry("in_hot_standby", "off"),
-            Map.entry("is_superuser", "off"),
-            Map.entry("datestyle", "ISO, MDY"),
-            Map.entry("intervalstyle", "postgres"),
-            Map.entry("timezone", "UTC"),
-            Map.entry("integer_datetimes", "on"),
-            Map.entry("standard_conforming_strings", "on"),
-            Map.entry("search_path", "\"$user\", public"),
-            Map.entry("max_identifier_length", "63"),
-            Map.entry("extra_float_digits", "1"),
-            Map.entry("bytea_output", "hex"),
-            Map.entry("lc_collate", "C"),
-            Map.entry("lc_ctype", "C"));
-
-    private static final Pattern TIMEOUT = Pattern.compile("(\\d+)\\s*(ms|s|min|h|d)?");
-
     /** Setting in the startup parameter "options", such as {@code -c statement_timeout=5s}. */
-    private static final Pattern OPTION = Pattern.compile("(?:-c\\s*|--)([\\w.]+)=((?:\\\\.|[^\\s\\\\])*)");
+    private static final Pattern OPTION = Pattern.compile("(?:-c\\s*|--)([\\w.-]+)=((?:\\\\.|[^\\s\\\\])*)");
 
-    private static final Set<String> NO_SETTINGS = Set.of("user", "database", "replication");
+    private static final Set<String> NO_SETTINGS = Set.of("user", "database", "replication", "options");
 
-    private final Map<String, String> initial = new TreeMap<>(DEFAULTS);
-    private final Map<String, String> values = new TreeMap<>();
+    private static final int MAX_CHANGED = 200;
+
+    /** Changed settings: those that are valid now, and those that remain after COMMIT. The maps are not modified. */
+    record State(Map<String, String> current, Map<String, String> lasting) {}
+
+    /** Values to which RESET returns. */
+    private final Map<String, String> initial = new HashMap<>();
+
     private final Duration maxStatementTimeout;
-    private Duration statementTimeout;
-    private int revision;
+    private State committed = new State(Map.of(), Map.of());
+    private State state = committed;
 
-    /** Values before SET LOCAL; null for settings that had none. */
-    private final Map<String, @Nullable String> beforeTransaction = new TreeMap<>();
+    /** Whether the transaction has read or written. */
+    private boolean fixed;
 
-    Settings(String user, Duration maxStatementTimeout) {
+    private ZoneId zone = ZoneOffset.UTC;
+    private Duration statementTimeout = Duration.ZERO;
+    private Duration lockTimeout = Duration.ZERO;
+
+    /** Creates the settings of a new session, with what the client requested when it connected. */
+    Settings(Client client, Duration maxStatementTimeout) {
         this.maxStatementTimeout = maxStatementTimeout;
-        this.statementTimeout = maxStatementTimeout;
-        initial.put("session_authorization", user);
-        initial.put(STATEMENT_TIMEOUT, maxStatementTimeout.toMillis() + "ms");
+        ServerSettings.DEFAULTS.forEach((name, value) -> initial.put(key(name), value));
+        initial.put("server_version", initial.get("server_version") + " (Corrosion)");
+        initial.put("session_authorization", client.info().user());
+        initial.put("statement_timeout", maxStatementTimeout.toMillis() + "ms");
+        Matcher options = OPTION.matcher(client.parameters().getOrDefault("options", ""));
+        while (options.find()) {
+            setInitial(options.group(1).replace('-', '_'), options.group(2).replaceAll("\\\\(.)", "$1"));
+        }
+        client.parameters().forEach(this::setInitial);
+        restore(state);
     }
 
-    /** Returns the settings of a new session, with what the client requested when it connected. */
-    static Settings of(Client client, Duration maxStatementTimeout) {
-        Settings settings = new Settings(client.info().user(), maxStatementTimeout);
-        client.parameters().forEach((name, value) -> {
-            if (name.equals("options")) {
-                Matcher options = OPTION.matcher(value);
-                while (options.find()) {
-                    settings.setInitial(options.group(1), options.group(2).replaceAll("\\\\(.)", "$1"));
-                }
-            } else if (!NO_SETTINGS.contains(name)) {
-                settings.setInitial(name, value);
-            }
-        });
-        return settings;
-    }
-
-    /** Sets what a client requested when it connected; RESET returns to these values. */
     private void setInitial(String name, String value) {
-        set(name, value);
-        initial.put(key(name), get(name));
-        values.remove(key(name));
-    }
-
-    /** @param local whether the value is valid until the end of the transaction only */
-    void set(String name, @Nullable String value, boolean local) {
-        if (local && !beforeTransaction.containsKey(key(name))) {
-            beforeTransaction.put(key(name), values.get(key(name)));
-        }
-        set(name, value);
-    }
-
-    /** Returns to the values before SET LOCAL. */
-    void endTransaction() {
-        beforeTransaction.forEach(this::set);
-        beforeTransaction.clear();
-    }
-
-    boolean isOn(String name) {
-        return get(name).matches("(?i)on|true|yes|1");
-    }
-
-    private void set(String name, @Nullable String value) {
-        String key = key(name);
-        revision++;
-        if (value == null || value.equalsIgnoreCase("default")) {
-            reset(name);
-            return;
-        }
-        switch (key) {
-            case "client_encoding" ->
-                require(name, value, value.replaceAll("[-_']", "").matches("(?i)utf8|unicode"));
-            case "standard_conforming_strings" -> require(name, value, value.matches("(?i)on|true|yes|1"));
-            case "datestyle" -> require(name, value, value.matches("(?i)\\s*iso\\b.*|[mdy]{3}"));
-            case "server_version", "server_encoding", "integer_datetimes", "server_version_num" ->
-                throw new PgException("55P02", "the setting \"" + name + "\" is fixed");
-            case STATEMENT_TIMEOUT -> statementTimeout = timeout(value);
-            default -> {
-                // kept for SHOW
-            }
-        }
-        boolean fixed =
-                key.equals("client_encoding") || key.equals("datestyle") || key.equals("standard_conforming_strings");
-        if (!fixed) {
-            values.put(key, value);
-        }
-    }
-
-    private static void require(String name, String value, boolean supported) {
-        if (!supported) {
-            throw new PgException(
-                    "0A000", "invalid value of the setting \"" + name + "\": \"" + value + "\" is not supported here");
-        }
-    }
-
-    private Duration timeout(String value) {
-        Matcher parts = TIMEOUT.matcher(value.strip());
-        if (!parts.matches()) {
-            throw new PgException(
-                    "22023", "invalid value of the setting \"" + STATEMENT_TIMEOUT + "\": \"" + value + '"');
-        }
-        long number;
         try {
-            number = Long.parseLong(parts.group(1));
-        } catch (NumberFormatException e) {
-            return maxStatementTimeout;
+            if (!NO_SETTINGS.contains(name)) {
+                initial.put(key(name), SettingValues.checked(key(name), value));
+            }
+        } catch (PgException e) {
+            throw new FatalException(e.sqlState(), String.valueOf(e.getMessage()));
         }
-        String unit = parts.group(2) == null ? "ms" : parts.group(2);
-        long millis =
-                switch (unit) {
-                    case "s" -> 1000L;
-                    case "min" -> 60_000L;
-                    case "h" -> 3_600_000L;
-                    case "d" -> 86_400_000L;
-                    default -> 1L;
-                };
-        boolean shorter = number > 0 && number < maxStatementTimeout.toMillis() / millis + 1;
-        Duration wanted = shorter ? Duration.ofMillis(number * millis) : maxStatementTimeout;
-        return wanted.compareTo(maxStatementTimeout) < 0 ? wanted : maxStatementTimeout;
+    }
+
+    @Override
+    public void set(String name, @Nullable String value, boolean local) {
+        String key = key(name);
+        if (key.contains(".") && initial.size() < ServerSettings.DEFAULTS.size() + MAX_CHANGED) {
+            initial.putIfAbsent(key, ""); // a setting of the application remains known
+        }
+        String checked = value == null ? initial.getOrDefault(key, "") : SettingValues.checked(key, value);
+        boolean mode = key.equals(ISOLATION) || key.equals(READ_ONLY);
+        if (mode && fixed && !checked.equals(get(key)) && !checked.equals("on")) {
+            throw new PgException("25001", "the properties of a transaction must be set before its first statement");
+        }
+        restore(new State(
+                with(state.current, key, checked), local || mode ? state.lasting : with(state.lasting, key, checked)));
+    }
+
+    private static Map<String, String> with(Map<String, String> values, String key, String value) {
+        Map<String, String> changed = new HashMap<>(values);
+        changed.put(key, value);
+        if (changed.size() > MAX_CHANGED) {
+            throw new PgException("54000", "the session has changed too many settings: send RESET ALL");
+        }
+        return changed;
     }
 
     void reset(String name) {
-        revision++;
         if (name.equalsIgnoreCase("all")) {
-            values.clear();
-            statementTimeout = maxStatementTimeout;
-            return;
-        }
-        values.remove(key(name));
-        if (key(name).equals(STATEMENT_TIMEOUT)) {
-            statementTimeout = maxStatementTimeout;
+            restore(new State(Map.of(ISOLATION, show(ISOLATION), READ_ONLY, show(READ_ONLY)), Map.of()));
+        } else {
+            set(name, null, false);
         }
     }
 
-    /** Returns the value of a setting; null if nobody has set it and it means nothing here. */
-    @Nullable String find(String name) {
-        String key = key(name);
-        String value = values.get(key);
-        return value == null ? initial.get(key) : value;
+    State state() {
+        return state;
     }
 
-    private String get(String name) {
-        return Objects.requireNonNull(find(name), name);
+    void restore(State wanted) {
+        state = wanted;
+        zone = TimeZones.named(show("timezone"));
+        lockTimeout = SettingValues.duration(show("lock_timeout"));
+        Duration timeout = SettingValues.duration(show("statement_timeout"));
+        statementTimeout =
+                timeout.isZero() || timeout.compareTo(maxStatementTimeout) > 0 ? maxStatementTimeout : timeout;
     }
 
-    /** Returns the settings as functions of SQL see them, which can change them, too. */
-    Map<String, String> view() {
-        return new AbstractMap<>() {
-            @Override
-            public @Nullable String get(Object name) {
-                return find(name.toString());
-            }
+    /** Called when the transaction reads or writes, after which its isolation cannot change. */
+    void fixTransaction() {
+        fixed = true;
+    }
 
-            @Override
-            public boolean containsKey(Object name) {
-                return get(name) != null;
-            }
+    /** Makes the changes without LOCAL outlast {@link #rollBack}. */
+    void commit() {
+        committed = new State(state.lasting, state.lasting);
+    }
 
-            @Override
-            public @Nullable String put(String name, String value) {
-                String before = find(name);
-                set(name, value, false);
-                return before;
-            }
+    void rollBack() {
+        fixed = false;
+        if (!state.equals(committed)) {
+            restore(committed);
+        }
+    }
 
-            @Override
-            public Set<Entry<String, String>> entrySet() {
-                return all().entrySet();
-            }
+    @Override
+    public @Nullable String get(Object name) {
+        String key = key(name.toString());
+        String value = state.current.get(key);
+        if (value != null) {
+            return value;
+        }
+        return switch (key) {
+            case ISOLATION -> atBegin("default_" + ISOLATION);
+            case READ_ONLY -> atBegin("default_" + READ_ONLY);
+            default -> initial.get(key);
         };
     }
 
-    Map<String, String> all() {
+    private @Nullable String atBegin(String key) {
+        return committed.current.getOrDefault(key, initial.get(key));
+    }
+
+    String show(String name) {
+        String value = get(name);
+        if (value == null) {
+            throw SettingValues.unknown(name);
+        }
+        return value;
+    }
+
+    @Override
+    public Set<Entry<String, String>> entrySet() {
         Map<String, String> all = new TreeMap<>(initial);
-        all.putAll(values);
-        return all;
+        all.putAll(state.current);
+        all.replaceAll((name, value) -> show(name));
+        return all.entrySet();
+    }
+
+    boolean isReadOnly() {
+        return show(READ_ONLY).equals("on");
+    }
+
+    /** Whether all queries of the transaction see the same state. */
+    boolean isIsolated() {
+        return !show(ISOLATION).startsWith("read ");
+    }
+
+    ZoneId zone() {
+        return zone;
     }
 
     Duration statementTimeout() {
         return statementTimeout;
     }
 
-    /** Returns a number that changes with the settings. */
-    int revision() {
-        return revision;
+    /** Returns the time for which a statement may wait for the writer; zero if only its own timeout counts. */
+    Duration lockTimeout() {
+        return lockTimeout;
     }
 
     private static String key(String name) {
-        String key = name.toLowerCase(Locale.ROOT);
-        return key.equals("time zone") ? "timezone" : key;
+        return name.toLowerCase(Locale.ROOT);
     }
 }

@@ -4,13 +4,14 @@ import dev.corrosion.postgres.protocol.MessageWriter;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Tells the client those settings that drivers have to know, at first and after each change. */
 final class SettingsReport {
 
     private final Settings settings;
     private final Map<String, String> sent = new HashMap<>();
-    private int revision = -1;
+    private Settings.@Nullable State reported;
 
     SettingsReport(Settings settings) {
         this.settings = settings;
@@ -18,12 +19,12 @@ final class SettingsReport {
 
     /** Writes a ParameterStatus message for each changed setting. */
     void write(MessageWriter out) throws IOException {
-        if (revision == settings.revision()) {
+        if (settings.state().equals(reported)) {
             return;
         }
-        revision = settings.revision();
+        reported = settings.state();
         for (String name : Settings.REPORTED) {
-            String value = settings.find(name);
+            String value = settings.get(name);
             if (value != null && !value.equals(sent.put(name, value))) {
                 MessageWriter.string(MessageWriter.string(out.begin('S'), name), value);
                 out.end();

@@ -6,9 +6,9 @@ import dev.corrosion.postgres.sql.PgStatement.Kind;
 import dev.corrosion.postgres.type.PgException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ final class Statements implements AutoCloseable {
             Running running) {
         this.backend = backend;
         this.client = client;
-        this.transaction = new Transaction(backend.database(), () -> new SnapshotReads(backend.corrosion(), running));
+        this.transaction = new Transaction(backend, settings, running);
         this.settings = settings;
         this.channels = channels;
         this.objects = objects;
@@ -52,6 +52,10 @@ final class Statements implements AutoCloseable {
     /** Returns the timeout for the next statement. */
     Duration timeout() {
         return settings.statementTimeout();
+    }
+
+    ZoneId zone() {
+        return settings.zone();
     }
 
     /** Returns the statements of a text. */
@@ -80,7 +84,8 @@ final class Statements implements AutoCloseable {
     /**
      * Returns the columns of a statement without running it; null if it returns no rows. Types that are unknown until then are text.
      */
-    @Nullable ResultColumns describe(Prepared prepared) throws SQLException {
+    @Nullable
+    ResultColumns describe(Prepared prepared) throws SQLException {
         ResultColumns known = prepared.columns();
         if (known != null) {
             return known;
@@ -88,7 +93,10 @@ final class Statements implements AutoCloseable {
         PgStatement statement = prepared.statement();
         ResultColumns found =
                 switch (statement.kind()) {
-                    case QUERY, CATALOG_QUERY, WRITE -> analyse(statement);
+                    case QUERY, CATALOG_QUERY, WRITE -> {
+                        requireAccess(prepared.translated());
+                        yield analyse(statement);
+                    }
                     case SHOW -> showColumns(statement.sql());
                     default -> null;
                 };
@@ -103,7 +111,6 @@ final class Statements implements AutoCloseable {
         if (query == null) {
             return null;
         }
-        requireAccess(statement);
         Connection connection = statement.kind() == Kind.CATALOG_QUERY ? catalog() : transaction.querying();
         try (PreparedStatement jdbc = connection.prepareStatement(query)) {
             return ResultColumns.of(jdbc.getMetaData(), statement.columns()).completedBy(null);
@@ -119,15 +126,16 @@ final class Statements implements AutoCloseable {
         }
         return switch (kind) {
             case QUERY, CATALOG_QUERY, WRITE -> {
-                requireAccess(statement);
-                Result result = JdbcResult.run(
+                requireAccess(prepared.translated());
+                JdbcResult result = JdbcResult.run(
                         prepared.translated(),
-                        connection(kind),
+                        connection(prepared.translated()),
                         parameters,
                         prepared.columns(),
                         cache.isCurrent(prepared.translated()),
+                        zone(),
                         running);
-                if (kind == Kind.QUERY) {
+                if (kind != Kind.CATALOG_QUERY) {
                     transaction.ran(statement.sql(), parameters, result);
                 }
                 if (kind == Kind.WRITE && result.columns() != null) {
@@ -138,12 +146,10 @@ final class Statements implements AutoCloseable {
             case SHOW -> show(statement.sql());
             case COMMIT -> {
                 objects.closePortals();
-                settings.endTransaction();
                 yield TextResult.done(transaction.commit() ? statement.tag() : "ROLLBACK");
             }
             case ROLLBACK -> {
                 objects.closePortals();
-                settings.endTransaction();
                 transaction.rollBack();
                 yield TextResult.done(statement.tag());
             }
@@ -167,33 +173,31 @@ final class Statements implements AutoCloseable {
         }
     }
 
-    private Connection connection(Kind kind) throws SQLException {
-        return switch (kind) {
-            case WRITE -> writing();
-            case CATALOG_QUERY -> catalog();
-            default -> transaction.querying();
-        };
-    }
-
-    /** Returns the connection for a write. */
-    Connection writing() throws SQLException {
-        if (!transaction.isExplicit() && settings.isOn("default_transaction_read_only")) {
-            throw new PgException("25006", "cannot write in a read-only transaction");
+    private Connection connection(Translated translated) throws SQLException {
+        Kind kind = translated.statement().kind();
+        if (kind == Kind.CATALOG_QUERY) {
+            return catalog();
         }
-        return transaction.writing();
+        return kind == Kind.WRITE || translated.locks()
+                ? transaction.writing(translated.nowait())
+                : transaction.querying();
     }
 
     private Connection catalog() throws SQLException {
         Connection open = catalog;
         if (open == null) {
-            open = backend.catalog().connect(client.info(), settings.view());
+            open = backend.catalog().connect(client.info(), settings);
             catalog = open;
         }
         return open;
     }
 
-    void requireAccess(PgStatement statement) {
+    void requireAccess(Translated translated) {
+        PgStatement statement = translated.statement();
         SqlAccess access = client.access();
+        if (translated.locks() && !client.mayWrite()) {
+            throw new PgException("42501", "the token lacks the scope write, which locks of rows need");
+        }
         switch (statement.kind()) {
             case QUERY, COPY_OUT ->
                 access.requireRead(statement.sql(), statement.parameters().size());
@@ -233,30 +237,22 @@ final class Statements implements AutoCloseable {
         }
     }
 
-    private void begin(PgStatement statement) throws SQLException {
-        String isolation = statement.value();
-        transaction.begin(
-                statement.kind() == Kind.BEGIN_READ_ONLY || settings.isOn("default_transaction_read_only"),
-                isIsolated(isolation == null ? settings.find("default_transaction_isolation") : isolation));
-    }
-
-    private static boolean isIsolated(@Nullable String level) {
-        return "repeatable read".equalsIgnoreCase(level) || "serializable".equalsIgnoreCase(level);
-    }
-
-    private void set(PgStatement statement) throws SQLException {
-        String name = statement.sql();
-        String value = statement.value();
-        boolean local = statement.local();
-        if (local && !transaction.isExplicit()) {
-            return; // PostgreSQL only warns, too
+    private void begin(PgStatement statement) {
+        transaction.begin();
+        if (statement.value() != null) {
+            settings.set(Settings.ISOLATION, statement.value(), true);
         }
-        if (local && value != null && name.equals("transaction_isolation")) {
-            transaction.begin(transaction.isReadOnly(), isIsolated(value));
-        } else if (local && value != null && name.equals("transaction_read_only")) {
-            transaction.begin(value.equals("on"), transaction.isIsolated());
-        } else {
-            settings.set(name, value, local);
+        if (statement.kind() == Kind.BEGIN_READ_ONLY || !statement.sql().isEmpty()) {
+            settings.set(Settings.READ_ONLY, statement.kind() == Kind.BEGIN ? "off" : "on", true);
+        }
+    }
+
+    private void set(PgStatement statement) {
+        String[] names = statement.sql().split(",", 2);
+        String[] values =
+                statement.value() == null ? new String[1] : statement.value().split(",", names.length);
+        for (int i = 0; i < values.length; i++) {
+            settings.set(names[i], values[i], statement.local());
         }
     }
 
@@ -272,31 +268,20 @@ final class Statements implements AutoCloseable {
         objects.closeStatements();
     }
 
-    /** Returns a setting that is the same for all sessions. */
-    private String serverSetting(String name) throws SQLException {
-        try (PreparedStatement select = catalog().prepareStatement("SELECT current_setting(?)")) {
-            select.setString(1, name);
-            try (ResultSet row = select.executeQuery()) {
-                return row.next() ? row.getString(1) : "";
-            }
-        }
-    }
-
     private static ResultColumns showColumns(String name) {
         return name.equalsIgnoreCase("all")
                 ? ResultColumns.ofText("name", "setting", "description")
                 : ResultColumns.ofText(name);
     }
 
-    private Result show(String name) throws SQLException {
+    private Result show(String name) {
         List<List<String>> rows = new ArrayList<>();
         if (name.equalsIgnoreCase("all")) {
-            for (Map.Entry<String, String> setting : settings.all().entrySet()) {
+            for (Map.Entry<String, String> setting : settings.entrySet()) {
                 rows.add(List.of(setting.getKey(), setting.getValue(), ""));
             }
         } else {
-            String value = settings.find(name);
-            rows.add(List.of(value == null ? serverSetting(name) : value));
+            rows.add(List.of(settings.show(name)));
         }
         return new TextResult(showColumns(name), rows, "SHOW");
     }

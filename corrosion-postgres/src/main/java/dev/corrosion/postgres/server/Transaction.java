@@ -4,17 +4,16 @@ import dev.corrosion.postgres.type.PgException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Transaction of a session, with its JDBC connection. As with PostgreSQL's default isolation, READ COMMITTED, each query sees what is
- * committed when it begins. So queries before the first write run on a reader of their own, and only a write takes the node's writer,
+ * committed when it begins. So queries before the first write run on a reader of their own, and only a write or lock takes the node's writer,
  * until the end of the transaction. With a stricter isolation they share a snapshot, and the first write checks {@link SnapshotReads}.
  *
  * <p>Statements outside of BEGIN and COMMIT form an implicit transaction until the client's next Sync. Not thread-safe.
@@ -25,18 +24,24 @@ final class Transaction implements AutoCloseable {
 
     private static final int MAX_SAVEPOINTS = 10_000;
 
+    /** Wait of NOWAIT, since the writer is also busy with other rows and the changes of peers. */
+    private static final Duration SHORT_WAIT = Duration.ofMillis(500);
+
     /** Savepoint of the client. SQLite has it only if the transaction writes. */
     private static final class Mark {
         final String name;
+        final Settings.State settings;
 
-        @Nullable Savepoint savepoint;
+        @Nullable
+        Savepoint savepoint;
 
-        Mark(String name) {
+        Mark(String name, Settings.State settings) {
+            this.settings = settings;
             this.name = name;
         }
     }
 
-    private final DataSource database;
+    private final Backend backend;
     private final List<Mark> marks = new ArrayList<>();
     private @Nullable Connection connection;
 
@@ -44,10 +49,6 @@ final class Transaction implements AutoCloseable {
     private boolean explicit;
 
     private boolean failed;
-    private boolean readOnly;
-
-    /** Whether all queries see the same state. */
-    private boolean isolated;
 
     /** Whether the JDBC connection is in a transaction: the writer's, or one that only reads. */
     private boolean held;
@@ -55,8 +56,8 @@ final class Transaction implements AutoCloseable {
     /** Set while a transaction that may still write reads from a snapshot. */
     private @Nullable SnapshotReads reads;
 
-    /** Results of the snapshot that the client may not have read to their end. */
-    private final List<Result> cursors = new ArrayList<>();
+    /** Results of the snapshot or the writer that the client may not have read to their end. */
+    private final List<JdbcResult> cursors = new ArrayList<>();
 
     /** Connection of the snapshot, if it had open results at the first write. */
     private @Nullable Connection cursorConnection;
@@ -64,11 +65,13 @@ final class Transaction implements AutoCloseable {
     /** Whether the snapshot was given up and the writer could not replace it. No savepoint undoes that. */
     private boolean stale;
 
-    private final Supplier<SnapshotReads> newReads;
+    private final Settings settings;
+    private final Running running;
 
-    Transaction(DataSource database, Supplier<SnapshotReads> newReads) {
-        this.newReads = newReads;
-        this.database = database;
+    Transaction(Backend backend, Settings settings, Running running) {
+        this.backend = backend;
+        this.settings = settings;
+        this.running = running;
     }
 
     /** Returns the status for ReadyForQuery. */
@@ -78,14 +81,6 @@ final class Transaction implements AutoCloseable {
 
     boolean isExplicit() {
         return explicit;
-    }
-
-    boolean isReadOnly() {
-        return readOnly;
-    }
-
-    boolean isIsolated() {
-        return isolated;
     }
 
     /** @throws PgException if a statement of this transaction has failed */
@@ -106,8 +101,9 @@ final class Transaction implements AutoCloseable {
     Connection querying() throws SQLException {
         requireFresh();
         Connection open = connection();
-        if (isolated && !held) {
-            reads = newReads.get();
+        settings.fixTransaction();
+        if (!held && settings.isIsolated()) {
+            reads = new SnapshotReads(backend.corrosion(), running);
             open.setReadOnly(true);
             open.setAutoCommit(false);
             held = true;
@@ -115,9 +111,11 @@ final class Transaction implements AutoCloseable {
         return open;
     }
 
-    void ran(String sql, List<@Nullable Object> parameters, Result result) {
+    void ran(String sql, List<@Nullable Object> parameters, JdbcResult result) {
         if (reads != null) {
             reads.add(sql, parameters);
+        }
+        if (held && result.isOpen()) {
             cursors.removeIf(cursor -> !cursor.isOpen());
             cursors.add(result);
         }
@@ -138,7 +136,7 @@ final class Transaction implements AutoCloseable {
     }
 
     /** Replaces the snapshot with the writer, unless what was read has changed. */
-    private void leaveSnapshot(SnapshotReads seen) throws SQLException {
+    private void leaveSnapshot(SnapshotReads seen, Duration wait) throws SQLException {
         String results = seen.resultsOn(connection());
         Connection kept = null;
         if (cursors.stream().anyMatch(Result::isOpen)) {
@@ -149,7 +147,7 @@ final class Transaction implements AutoCloseable {
         cursorConnection = kept;
         stale = true;
         try {
-            stale = !seen.holdOn(writer(), results);
+            stale = !seen.holdOn(writer(wait), results);
         } finally {
             if (stale) {
                 release();
@@ -170,66 +168,70 @@ final class Transaction implements AutoCloseable {
     private Connection connection() throws SQLException {
         Connection open = connection;
         if (open == null) {
-            open = database.getConnection();
+            open = backend.database().getConnection();
             connection = open;
         }
         return open;
     }
 
-    /** Returns the connection for a write. */
-    Connection writing() throws SQLException {
-        if (readOnly) {
-            throw new PgException("25006", "cannot write in a read-only transaction");
+    /** Returns the connection for a write, or for a query that locks rows. */
+    Connection writing(boolean nowait) throws SQLException {
+        settings.fixTransaction();
+        Duration wait = nowait ? SHORT_WAIT : settings.lockTimeout();
+        if (settings.isReadOnly()) {
+            throw new PgException("25006", "cannot write or lock rows in a read-only transaction");
         }
         if (reads != null) {
-            leaveSnapshot(reads);
+            leaveSnapshot(reads, wait);
         }
         requireFresh();
-        return writer();
+        keepRows();
+        return writer(wait);
     }
 
-    private Connection writer() throws SQLException {
+    private void keepRows() throws SQLException {
+        for (JdbcResult cursor : cursors) {
+            cursor.keepRows();
+        }
+    }
+
+    private Connection writer(Duration wait) throws SQLException {
         Connection open = connection();
         if (!held) {
             open.setAutoCommit(false);
-            held = true;
-            for (Mark mark : marks) {
-                mark.savepoint = open.setSavepoint();
+            running.limitWait(wait);
+            try {
+                if (!wait.isZero()) {
+                    open.releaseSavepoint(open.setSavepoint()); // waits for the writer
+                }
+                for (Mark mark : marks) {
+                    mark.savepoint = open.setSavepoint();
+                }
+                held = true;
+            } finally {
+                running.limitWait(Duration.ZERO);
+                if (!held) {
+                    close(); // a later write has to set the savepoints
+                }
             }
         }
         return open;
     }
 
-    /**
-     * Begins a transaction, or changes the properties of one that has not read or written yet.
-     *
-     * @param readsOnly whether it cannot write
-     * @param isolates whether all queries see the same state
-     */
-    void begin(boolean readsOnly, boolean isolates) throws SQLException {
+    void begin() {
         explicit = true;
-        if (held && (readOnly != readsOnly || isolated != isolates)) {
-            throw new PgException("25001", "the properties of a transaction must be set before its first statement");
-        }
-        readOnly = readsOnly;
-        isolated = isolates;
-        if (readsOnly && isolates && !held) {
-            Connection open = connection();
-            open.setReadOnly(true);
-            open.setAutoCommit(false);
-            held = true;
-        }
     }
 
     /** Ends the transaction. Returns false if it was rolled back, because a statement has failed. */
     boolean commit() throws SQLException {
-        boolean intact = !failed;
-        if (!intact || !held) {
-            rollBack();
-            return intact;
-        }
         try {
-            connection().commit();
+            if (failed) {
+                return false;
+            }
+            if (held) {
+                connection().commit();
+            }
+            settings.commit();
             return true;
         } finally {
             rollBack();
@@ -243,8 +245,7 @@ final class Transaction implements AutoCloseable {
         explicit = false;
         stale = false;
         failed = false;
-        readOnly = false;
-        isolated = false;
+        settings.rollBack();
     }
 
     /** Called when a statement has failed. Nobody waits for the client to notice, unless it can return to a savepoint. */
@@ -281,7 +282,7 @@ final class Transaction implements AutoCloseable {
         if (marks.size() == MAX_SAVEPOINTS) {
             throw new PgException("54000", "the transaction has too many savepoints: release them");
         }
-        Mark mark = new Mark(name);
+        Mark mark = new Mark(name, settings.state());
         if (held) {
             mark.savepoint = connection().setSavepoint();
         }
@@ -303,8 +304,12 @@ final class Transaction implements AutoCloseable {
         int index = find(name);
         Savepoint savepoint = marks.get(index).savepoint;
         if (savepoint != null) {
+            if (reads == null) {
+                keepRows();
+            }
             connection().rollback(savepoint);
         }
+        settings.restore(marks.get(index).settings);
         marks.subList(index + 1, marks.size()).clear();
         failed = false;
     }

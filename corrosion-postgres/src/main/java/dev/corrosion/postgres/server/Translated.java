@@ -16,6 +16,7 @@ final class Translated implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Translated.class);
 
     private final String text;
+    private final boolean locks;
     private final PgStatement statement;
 
     /** Translator, which is replaced with the schema. */
@@ -30,6 +31,7 @@ final class Translated implements AutoCloseable {
 
     Translated(String text, SqlTranslator origin) {
         this.text = text;
+        this.locks = text.matches("(?is).*\\bfor\\s+(update|share|key|no)\\b.*");
         this.statement = origin.translate(text);
         this.origin = origin;
     }
@@ -44,7 +46,8 @@ final class Translated implements AutoCloseable {
     }
 
     /** Returns the columns of the last result; null if there was none. They are valid as long as the schema is {@link #isOf} this one. */
-    @Nullable ResultColumns columns() {
+    @Nullable
+    ResultColumns columns() {
         return columns;
     }
 
@@ -104,5 +107,13 @@ final class Translated implements AutoCloseable {
         if (kept != null) {
             closeQuietly(kept);
         }
+    }
+
+    boolean locks() {
+        return locks;
+    }
+
+    boolean nowait() {
+        return locks && text.matches("(?is).*\\bnowait\\b.*");
     }
 }

@@ -49,7 +49,7 @@ public record PgStatement(
         CATALOG_QUERY,
         /** Changes rows; may return rows, with RETURNING. */
         WRITE,
-        /** The value is the isolation level in lower case, if there is one. */
+        /** The value is the isolation level in lower case, if there is one; the argument is {@code read write} if that was said. */
         BEGIN,
         /** As BEGIN, for a transaction that only reads. */
         BEGIN_READ_ONLY,
@@ -58,7 +58,7 @@ public record PgStatement(
         SAVEPOINT,
         RELEASE,
         ROLLBACK_TO,
-        /** Setting and its value; the value is null for DEFAULT. */
+        /** Setting and its value; the value is null for DEFAULT. Two modes of a transaction have a comma in both. */
         SET,
         /** Setting, or {@code all}. */
         SHOW,

@@ -19,7 +19,8 @@ final class SessionParser {
     }
 
     /** Returns null if another statement follows. */
-    @Nullable PgStatement parse() {
+    @Nullable
+    PgStatement parse() {
         Token first = tokens.peek();
         if (first.kind() != Token.Kind.WORD) {
             return null;
@@ -74,7 +75,7 @@ final class SessionParser {
         Modes modes = modes();
         return of(
                 "on".equals(modes.readOnly) ? Kind.BEGIN_READ_ONLY : Kind.BEGIN,
-                "",
+                "off".equals(modes.readOnly) ? "read write" : "",
                 modes.isolation,
                 start ? "START TRANSACTION" : "BEGIN");
     }
@@ -170,9 +171,12 @@ final class SessionParser {
 
     private PgStatement modes(String prefix, boolean local) {
         Modes modes = modes();
-        return modes.readOnly != null && modes.isolation == null
-                ? setting(prefix + "read_only", modes.readOnly, local)
-                : setting(prefix + "isolation", modes.isolation, local);
+        if (modes.isolation == null) {
+            return setting(prefix + (modes.readOnly == null ? "deferrable" : "read_only"), modes.readOnly, local);
+        }
+        return modes.readOnly == null
+                ? setting(prefix + "isolation", modes.isolation, local)
+                : setting(prefix + "isolation," + prefix + "read_only", modes.isolation + ',' + modes.readOnly, local);
     }
 
     private static PgStatement setting(String name, @Nullable String value, boolean local) {

@@ -161,12 +161,13 @@ class AccessTests {
             execute(holder, "DELETE FROM todo");
             execute(reader, begin);
             execute(reader, "SAVEPOINT s");
-            execute(reader, "SELECT * FROM todo FOR UPDATE");
+            execute(reader, "SELECT * FROM todo ");
             execute(reader, "SAVEPOINT t");
             for (String refused : List.of(
                     "DELETE FROM todo",
                     "WITH x AS (SELECT 1) DELETE FROM todo RETURNING id",
                     "LOCK TABLE todo",
+                    "SELECT * FROM todo FOR UPDATE",
                     "BEGIN IMMEDIATE")) {
                 assertThatThrownBy(() -> execute(reader, refused), refused)
                         .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState())

@@ -213,7 +213,7 @@ class JdbcTests {
         try (Connection connection = node.connect()) {
             execute(connection, "BEGIN ISOLATION LEVEL " + level);
             execute(connection, "SAVEPOINT s");
-            execute(connection, "SELECT id FROM todo FOR UPDATE");
+            execute(connection, "SELECT id FROM todo");
             node.corrosion.write(dev.corrosion.Statement.of("INSERT INTO todo (id) VALUES (3)"));
             assertThat(count(connection)).isEqualTo(2);
             assertThat(stateOf(() -> execute(connection, "DELETE FROM todo"))).isEqualTo("40001");

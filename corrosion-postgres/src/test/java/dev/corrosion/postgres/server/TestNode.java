@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
@@ -23,9 +24,13 @@ final class TestNode implements AutoCloseable {
     final PostgresServer server;
 
     private TestNode(Path directory, PostgresOptions options) {
+        this(directory, options, SCHEMA);
+    }
+
+    TestNode(Path directory, PostgresOptions options, String schema) {
         corrosion = Corrosion.open(CorrosionOptions.builder()
                 .database(directory.resolve("node.db"))
-                .schema(SCHEMA)
+                .schema(schema)
                 .port(0)
                 .build());
         server = PostgresServer.start(corrosion, options);
@@ -67,6 +72,23 @@ final class TestNode implements AutoCloseable {
             properties.setProperty(settings[i], settings[i + 1]);
         }
         return DriverManager.getConnection(url(), properties);
+    }
+
+    /** Runs statements, and returns the first value of the last result, or the SQLSTATE of the error. */
+    static String answer(Connection connection, String sql) {
+        try (Statement statement = connection.createStatement()) {
+            String value = "";
+            for (boolean rows = statement.execute(sql);
+                    rows || statement.getUpdateCount() >= 0;
+                    rows = statement.getMoreResults()) {
+                if (rows && statement.getResultSet().next()) {
+                    value = statement.getResultSet().getString(1);
+                }
+            }
+            return value;
+        } catch (SQLException e) {
+            return e.getSQLState();
+        }
     }
 
     @Override
