@@ -64,7 +64,7 @@ class OracleTests {
         Grammar grammar = new Grammar(lines(resource("grammar.txt")), new Random(Long.getLong("oracle.seed", 1)));
         for (int i = 0; i < Integer.getInteger("oracle.statements", 20_000); i++) {
             if (i % 100 == 0) {
-                comparison.zone(Boolean.getBoolean("oracle.utc") ? "UTC" : ZONES.get(i / 100 % ZONES.size()));
+                comparison.zone(ZONES.get(i / 100 % ZONES.size()));
                 Answer.of(postgres, "VACUUM t, r");
             }
             comparison.add(grammar.statement());
@@ -75,6 +75,21 @@ class OracleTests {
         assertThat(comparison.percent(Verdict.REFUSED)).isLessThan(8);
         assertThat(comparison.percent(Verdict.FAILED) + comparison.percent(Verdict.OTHER_ERROR))
                 .isLessThan(1);
+    }
+
+    @Test
+    void aimedStatementsGiveTheSameResultOrAnError() throws IOException, SQLException {
+        comparison.zone("Europe/Berlin");
+        for (String line : lines(resource("aimed.txt"))) {
+            for (String sql : line.split(" ¦ ", -1)) {
+                boolean whole = sql.matches("(SELECT|WITH|INSERT|UPDATE|DELETE) .*");
+                comparison.add(Phrase.statement(whole ? sql : "SELECT id, " + sql + " FROM t"));
+            }
+        }
+
+        assertNoSilentDifference("aimed", 200);
+        assertThat(comparison.percent(Verdict.SAME_RESULT) + comparison.percent(Verdict.SAME_ERROR))
+                .isGreaterThan(70);
     }
 
     private void assertNoSilentDifference(String name, int groups) throws IOException {
