@@ -47,7 +47,10 @@ final class OtherDialects {
                     "\\b(COLLATE (?!(?:BINARY|NOCASE|RTRIM)\\b)[\\w.\"]+)",
                     "",
                     "remove it, or write COLLATE NOCASE outside the key"),
-            phrase("^\\s*((?:ENUM|SET)" + ARGUMENTS + ")", "TEXT", "write TEXT with a CHECK (column IN (...))"),
+            phrase(
+                    "^\\s*((?:ENUM|SET)" + ARGUMENTS + ")",
+                    "ENUM",
+                    "write TEXT with a CHECK (column IN (...)) that its DEFAULT passes"),
             phrase(
                     "\\b(ON UPDATE (?:CURRENT_TIMESTAMP|now)\\b(?:" + ARGUMENTS + ")?)",
                     "",

@@ -92,19 +92,26 @@ final class JobScheduler {
         }
     }
 
-    /** Begins a call of the method on a thread of the scheduler, or on this one if it takes no tasks. */
+    /**
+     * Begins a call of the method: on the scheduler that the annotation names, otherwise on this thread. The default scheduler has
+     * one thread, on which a long job would hold up all others that this instance runs for the cluster.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the failure is listed in any case
     Mono<Void> run(Mono<Void> call) {
         return Mono.create(sink -> {
-            Future<?> task = at(now(), () -> {
+            if (qualifier.isEmpty() || at(now(), () -> toErrorHandler(begin(call, sink))) == null) {
                 Throwable failure = begin(call, sink);
                 if (failure != null) {
-                    ReflectionUtils.rethrowRuntimeException(failure); // for the scheduler's ErrorHandler
+                    at(now(), () -> toErrorHandler(failure));
                 }
-            });
-            if (task == null) {
-                begin(call, sink);
             }
         });
+    }
+
+    private static void toErrorHandler(@Nullable Throwable failure) {
+        if (failure != null) {
+            ReflectionUtils.rethrowRuntimeException(failure);
+        }
     }
 
     /** Returns the failure of the call, if it has failed already. */

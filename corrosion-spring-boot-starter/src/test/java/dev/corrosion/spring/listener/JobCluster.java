@@ -62,9 +62,11 @@ final class JobCluster {
                 .filter(row -> job.equals(row.get("task")))
                 .forEach(row -> begun.put(job, row)));
         if (seconds > 0 && !isEnding) {
-            running.add(job);
-            time.spend(seconds);
-            running.remove(job);
+            time.inTurn(() -> {
+                running.add(job);
+                time.spend(seconds);
+                running.remove(job);
+            });
         }
     }
 

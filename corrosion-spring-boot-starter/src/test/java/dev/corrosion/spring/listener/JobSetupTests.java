@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -193,6 +195,42 @@ class JobSetupTests {
                 throw new IllegalStateException(where);
             });
         }
+    }
+
+    static class LongAndShort {
+        final CountDownLatch shortRuns = new CountDownLatch(2);
+        volatile boolean isWaiting;
+
+        @Scheduled(initialDelay = 0)
+        @OncePerCluster("long")
+        void waitForTheOther() throws InterruptedException {
+            isWaiting = true;
+            shortRuns.await();
+        }
+
+        @Scheduled(fixedRate = 1000)
+        @OncePerCluster("short")
+        void fail() {
+            if (isWaiting) {
+                shortRuns.countDown();
+            }
+            throw new IllegalStateException("of the job");
+        }
+    }
+
+    @Test
+    void longJobDoesNotHoldUpOthersAndFailuresReachTheErrorHandler() {
+        List<Throwable> handled = new CopyOnWriteArrayList<>();
+        ThreadPoolTaskScheduler oneThread = new ThreadPoolTaskScheduler();
+        oneThread.setErrorHandler(handled::add);
+        Applications.in(directory, Scheduling.class)
+                .withBean(LongAndShort.class)
+                .withBean("taskScheduler", TaskScheduler.class, () -> oneThread)
+                .run(context -> {
+                    await().until(() ->
+                            context.getBean(LongAndShort.class).shortRuns.getCount() == 0 && !handled.isEmpty());
+                    assertThat(handled.get(0)).hasMessage("of the job");
+                });
     }
 
     /** Spring Boot uses this kind of scheduler for virtual threads. */

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,8 @@ final class Timeline implements TaskScheduler {
     /** Half a minute before 29 February begins in Berlin. */
     static final Instant START = Instant.parse("2028-02-28T22:59:30Z");
 
+    private static final String THREAD = "timeline";
+
     private record Event(Instant time, long order, Runnable action) {}
 
     private final PriorityBlockingQueue<Event> events =
@@ -49,7 +52,7 @@ final class Timeline implements TaskScheduler {
         settle.run();
         while (now.isBefore(end)) {
             Event next = events.peek();
-            now = next == null || next.time().isAfter(end) ? end : next.time();
+            now = next == null || next.time().isAfter(end) ? end : Collections.max(List.of(now, next.time()));
             settle.run();
         }
     }
@@ -58,6 +61,15 @@ final class Timeline implements TaskScheduler {
         for (Event next = events.peek(); next != null && !next.time().isAfter(now); next = events.peek()) {
             events.remove().action().run();
             turn.acquireUninterruptibly();
+        }
+    }
+
+    /** Runs an action as a task and waits for it, unless the caller is a task. */
+    void inTurn(Runnable action) {
+        if (Thread.currentThread().getName().equals(THREAD)) {
+            action.run();
+        } else {
+            CompletableFuture.runAsync(action, task -> schedule(task, now)).join();
         }
     }
 
@@ -86,6 +98,7 @@ final class Timeline implements TaskScheduler {
                 turn.release();
             }
         });
+        thread.setName(THREAD);
         thread.setDaemon(true);
         events.add(new Event(time, order.incrementAndGet(), thread::start));
         return handle;
