@@ -25,7 +25,6 @@ import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.PropertiesDefaultProvider;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -103,7 +102,7 @@ public final class CorrosionCommand implements Runnable {
     static CommandLine create() {
         CommandLine line = new ArgumentParser(new CorrosionCommand());
         line.setExecutionStrategy(CorrosionCommand::execute);
-        line.setDefaultValueProvider(new PropertiesDefaultProvider());
+        line.setDefaultValueProvider(new DefaultOptions());
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setExecutionExceptionHandler(new FailureHandler());
         line.setParameterExceptionHandler(new UsageHandler());

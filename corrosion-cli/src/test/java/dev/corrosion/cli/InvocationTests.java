@@ -86,6 +86,7 @@ class InvocationTests {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx32m",
+                "-Duser.home=" + directory,
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
@@ -117,10 +118,13 @@ class InvocationTests {
     }
 
     @Test
-    void printsUtf8WithoutALocale() throws Exception {
+    void usesUtf8WithoutALocale() throws Exception {
         Path output = directory.resolve("output");
 
-        process(output, "query", "SELECT 'Zo' || char(235)");
+        agent.write("INSERT INTO config (profile, key, value) VALUES ('zürich', 'name', 'Zoë')");
+        Files.writeString(directory.resolve(".corrosion.properties"), "profile=zürich");
+
+        process(output, "config", "get", "name");
 
         assertThat(Files.readString(output)).contains("Zoë");
     }
