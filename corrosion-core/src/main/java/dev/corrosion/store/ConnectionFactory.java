@@ -51,6 +51,7 @@ final class ConnectionFactory {
             }
             ((SQLiteConnection) connection).setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, Database.MAX_ROW_BYTES);
             requireWal(connection);
+            extend(connection);
             requireApplicationId(connection);
             TemporaryFiles.prepare(connection, Objects.requireNonNull(file.getParent()));
             run(connection, "PRAGMA wal_autocheckpoint = 0"); // done by Checkpointer
@@ -63,6 +64,12 @@ final class ConnectionFactory {
     /** Writes the header of the file without a change of content, which makes other connections notice a commit. */
     static void rewriteHeader(Statement statement) throws SQLException {
         statement.execute("PRAGMA application_id = " + APPLICATION_ID);
+    }
+
+    private static void extend(Connection connection) throws SQLException {
+        for (ConnectionExtension extension : ConnectionExtension.ALL) {
+            extension.install(connection);
+        }
     }
 
     private static void run(Connection connection, String sql) throws SQLException {
@@ -81,6 +88,7 @@ final class ConnectionFactory {
                     .setLimit(
                             SQLiteLimits.SQLITE_LIMIT_LENGTH,
                             Math.max(2 * Database.MAX_ROW_BYTES, Heap.maxValueBytes()));
+            extend(connection);
             run(connection, "PRAGMA query_only = ON");
             return connection;
         } catch (SQLException e) {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Names as written in PostgreSQL's SQL. */
-final class Identifiers {
+public final class Identifiers {
 
     /** Keywords that need quotes as names, with their categories in {@code pg_get_keywords}. */
     static final Map<String, String> KEYWORDS = keywords();
@@ -27,7 +27,7 @@ final class Identifiers {
     }
 
     /** Returns the name, in double quotes if it needs them. */
-    static String quote(String name) {
+    public static String quote(String name) {
         boolean plain = !name.isEmpty() && !Character.isDigit(name.charAt(0)) && name.charAt(0) != '$';
         for (int i = 0; plain && i < name.length(); i++) {
             char c = name.charAt(i);

@@ -1,6 +1,7 @@
 package dev.corrosion.postgres.catalog;
 
 import dev.corrosion.memory.Heap;
+import dev.corrosion.store.ConnectionExtension;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -52,6 +53,9 @@ final class MemoryDatabase implements AutoCloseable {
         try {
             // before the tables are read: their computed columns call functions
             SqlFunction.register(connection, functions);
+            for (ConnectionExtension extension : ConnectionExtension.ALL) {
+                extension.install(connection);
+            }
             try (Statement statement = connection.createStatement()) {
                 for (String schema : SCHEMAS) {
                     statement.execute("ATTACH 'file:/" + name + "-" + schema + "?vfs=memdb' AS " + schema);

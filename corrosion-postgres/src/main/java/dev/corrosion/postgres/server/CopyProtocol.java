@@ -59,8 +59,8 @@ final class CopyProtocol {
         MessageWriter out = wire.out();
         CopyEncoder encoder = CopyEncoder.of(options, statements.zone());
         long count = 0;
-        if (translated.locks()) {
-            statements.transaction().writing(translated.nowait());
+        if (translated.plan().locks()) {
+            statements.transaction().writing(translated.plan().nowait());
         }
         try (PreparedStatement statement = statements
                 .transaction()
@@ -69,7 +69,7 @@ final class CopyProtocol {
             running.use(statement);
             try (ResultSet rows = statement.executeQuery()) {
                 boolean hasRow = rows.next();
-                ResultColumns columns = translated.columns(rows.getMetaData()).completedBy(hasRow ? rows : null);
+                ResultColumns columns = translated.columns().completedBy(hasRow ? rows : null);
                 int width = columns.names().size();
                 begin('H', width, options);
                 finish(encoder.begin(columns.names(), out.begin('d')));

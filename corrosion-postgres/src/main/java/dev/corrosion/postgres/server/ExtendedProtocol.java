@@ -96,14 +96,15 @@ final class ExtendedProtocol {
         if (parts.size() > 1) {
             throw new PgException("42601", "a prepared statement must be a single statement");
         }
-        objects.add(name, Prepared.of(statements.translate(parts.isEmpty() ? "" : parts.get(0)), types));
+        objects.add(name, Prepared.of(statements.translate(parts.isEmpty() ? "" : parts.get(0), types)));
         wire.out().write('1');
     }
 
-    private void bind(Message message) throws IOException {
+    private void bind(Message message) throws IOException, SQLException {
         String portal = message.readString();
         Prepared prepared = objects.statement(message.readString());
         text = prepared.translated().text();
+        statements.refresh(prepared);
         int size = message.remaining();
         List<@Nullable Object> parameters = prepared.readParameters(message, statements.zone());
         Formats formats = Formats.read(message);

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
-import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -66,21 +65,19 @@ final class JdbcResult implements Result {
      * Runs a statement up to its first row.
      *
      * @param known columns that the client expects; null if it knows none yet
-     * @param sameSchema whether the schema is the one for which the statement was translated
      */
     static JdbcResult run(
             Translated translated,
             Connection connection,
             List<@Nullable Object> parameters,
             @Nullable ResultColumns known,
-            boolean sameSchema,
             ZoneId zone,
             Running running)
             throws SQLException {
         running.check();
         JdbcResult result = new JdbcResult(translated, connection, zone, running);
         try {
-            result.start(parameters, known, sameSchema);
+            result.start(parameters, known);
             return result;
         } catch (SQLException | RuntimeException e) {
             result.fail();
@@ -88,8 +85,7 @@ final class JdbcResult implements Result {
         }
     }
 
-    private void start(List<@Nullable Object> parameters, @Nullable ResultColumns known, boolean sameSchema)
-            throws SQLException {
+    private void start(List<@Nullable Object> parameters, @Nullable ResultColumns known) throws SQLException {
         running.use(statement);
         for (int i = 0; i < parameters.size(); i++) {
             statement.setObject(i + 1, parameters.get(i));
@@ -102,28 +98,12 @@ final class JdbcResult implements Result {
             return;
         }
         rows = found;
-        ResultColumns shape = shape(found, known, sameSchema);
+        ResultColumns shape = known == null ? translated.columns() : known;
         boolean hasRow = found.next();
         columns = shape.completedBy(hasRow ? found : null);
         if (!hasRow) {
             close();
         }
-    }
-
-    private ResultColumns shape(ResultSet rows, @Nullable ResultColumns known, boolean sameSchema) throws SQLException {
-        ResultColumns last = known == null ? translated.columns() : known;
-        if (sameSchema && last != null) {
-            return last;
-        }
-        ResultSetMetaData found = rows.getMetaData();
-        if (known != null) {
-            if (!known.match(found)) {
-                translated.forgetColumns();
-                throw new PgException("0A000", Failure.CHANGED_COLUMNS);
-            }
-            return known;
-        }
-        return translated.columns(found);
     }
 
     @Override

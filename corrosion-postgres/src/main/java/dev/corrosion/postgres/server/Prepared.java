@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Prepared statement of a client. Not thread-safe. */
 final class Prepared {
 
-    private final Translated translated;
+    private Translated translated;
 
     /** Types of the parameters as the client knows them. */
     private final List<PgType> parameters;
@@ -33,16 +33,19 @@ final class Prepared {
         return new Prepared(translated, List.of());
     }
 
-    /** @param types OIDs that the client declares for the first parameters; 0 if the server shall find the type */
-    static Prepared of(Translated translated, int... types) {
-        List<@Nullable PgType> found = translated.statement().parameters();
-        List<PgType> parameters = new ArrayList<>(found.size());
-        for (int i = 0; i < found.size(); i++) {
-            PgType told = found.get(i);
-            boolean declared = i < types.length && types[i] != 0 && types[i] != PgType.UNKNOWN.oid();
-            parameters.add(declared ? PgType.of(types[i]) : told == null ? PgType.TEXT : told);
-        }
+    static Prepared of(Translated translated) {
+        List<PgType> parameters = new ArrayList<>();
+        translated.statement().parameters().forEach(type -> parameters.add(type == null ? PgType.TEXT : type));
         return new Prepared(translated, parameters);
+    }
+
+    void replace(Translated next) {
+        if (!next.statement().parameters().equals(statement().parameters())
+                || (columns != null && !next.columns().equals(translated.columns()))) {
+            throw new PgException("0A000", Failure.CHANGED_COLUMNS);
+        }
+        translated.close();
+        translated = next;
     }
 
     Translated translated() {

@@ -6,7 +6,6 @@ import dev.corrosion.postgres.type.PgBuffer;
 import dev.corrosion.postgres.type.PgType;
 import java.io.IOException;
 import java.sql.ResultSet;
-import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,41 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Columns of a result.
  *
- * @param types null where only the values tell the type, as of most expressions
+ * @param types null where only the values tell the type, as of a column that is declared without one
  */
 record ResultColumns(List<String> names, List<@Nullable PgType> types) {
-
-    /** @param told types that the text of the statement tells; they take precedence over the declared ones */
-    static ResultColumns of(ResultSetMetaData found, List<@Nullable PgType> told) throws SQLException {
-        int count = found.getColumnCount();
-        List<String> names = new ArrayList<>(count);
-        List<@Nullable PgType> types = new ArrayList<>(count);
-        for (int i = 1; i <= count; i++) {
-            names.add(found.getColumnLabel(i));
-            PgType type = told.size() == count ? told.get(i - 1) : null;
-            types.add(type == null ? declared(found, i) : type);
-        }
-        return new ResultColumns(names, types);
-    }
-
-    /** Only columns of tables have declared types; of others, the driver returns a type that means nothing. */
-    private static @Nullable PgType declared(ResultSetMetaData found, int column) throws SQLException {
-        String table = found.getTableName(column);
-        return table == null || table.isEmpty() ? null : PgType.ofDeclared(found.getColumnTypeName(column));
-    }
-
-    /** Whether a result still has these columns, which a new schema may have changed. */
-    boolean match(ResultSetMetaData found) throws SQLException {
-        if (found.getColumnCount() != names.size()) {
-            return false;
-        }
-        for (int i = 0; i < names.size(); i++) {
-            if (!names.get(i).equals(found.getColumnLabel(i + 1))) {
-                return false;
-            }
-        }
-        return true;
-    }
 
     boolean isComplete() {
         return !types.contains(null);

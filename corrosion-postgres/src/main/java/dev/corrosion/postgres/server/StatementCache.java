@@ -19,9 +19,9 @@ final class StatementCache implements AutoCloseable {
     private @Nullable SqlTranslator translator;
 
     /** From the least to the most recently used one. */
-    private final Map<String, Translated> statements = new LinkedHashMap<>(MAX_STATEMENTS, 0.75f, true) {
+    private final Map<Translated.Source, Translated> statements = new LinkedHashMap<>(MAX_STATEMENTS, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Translated> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Translated.Source, Translated> eldest) {
             if (size() <= MAX_STATEMENTS) {
                 return false;
             }
@@ -44,19 +44,19 @@ final class StatementCache implements AutoCloseable {
         return translated.isOf(translators.current());
     }
 
-    Translated get(String text) throws SQLException {
+    Translated get(Translated.Source source) throws SQLException {
         SqlTranslator current = translators.current();
         if (!current.equals(translator)) {
             close();
             translator = current;
         }
-        Translated known = statements.get(text);
+        Translated known = statements.get(source);
         if (known != null) {
             return known;
         }
-        Translated added = new Translated(text, current);
-        if (text.length() <= MAX_LENGTH) {
-            statements.put(text, added);
+        Translated added = new Translated(source, current);
+        if (source.text().length() + source.declared().size() <= MAX_LENGTH) {
+            statements.put(source, added);
         }
         return added;
     }

@@ -4,8 +4,8 @@ import dev.corrosion.http.SqlAccess;
 import dev.corrosion.postgres.sql.PgStatement;
 import dev.corrosion.postgres.sql.PgStatement.Kind;
 import dev.corrosion.postgres.type.PgException;
+import dev.corrosion.postgres.type.PgType;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -63,8 +63,22 @@ final class Statements implements AutoCloseable {
         return cache.split(text);
     }
 
-    Translated translate(String text) throws SQLException {
-        return cache.get(text);
+    /** @param types OIDs that the client declares for the first parameters; 0 if the server shall find the type */
+    Translated translate(String text, int... types) throws SQLException {
+        List<@Nullable PgType> declared = new ArrayList<>();
+        for (int type : types) {
+            declared.add(type == 0 || type == PgType.UNKNOWN.oid() ? null : PgType.of(type));
+        }
+        return cache.get(new Translated.Source(text, zone(), declared));
+    }
+
+    /** Translates a prepared statement anew if the schema or the time zone has changed. */
+    void refresh(Prepared prepared) throws SQLException {
+        Translated old = prepared.translated();
+        if (!cache.isCurrent(old) || !old.source().zone().equals(zone())) {
+            prepared.replace(cache.get(
+                    new Translated.Source(old.text(), zone(), old.source().declared())));
+        }
     }
 
     /** Ends a transaction that was not begun by BEGIN. */
@@ -95,7 +109,8 @@ final class Statements implements AutoCloseable {
                 switch (statement.kind()) {
                     case QUERY, CATALOG_QUERY, WRITE -> {
                         requireAccess(prepared.translated());
-                        yield analyse(statement);
+                        ResultColumns columns = prepared.translated().columns();
+                        yield columns.names().isEmpty() ? null : columns.completedBy(null);
                     }
                     case SHOW -> showColumns(statement.sql());
                     default -> null;
@@ -104,17 +119,6 @@ final class Statements implements AutoCloseable {
             prepared.described(found);
         }
         return found;
-    }
-
-    private @Nullable ResultColumns analyse(PgStatement statement) throws SQLException {
-        String query = statement.kind() == Kind.WRITE ? ReturningClause.query(statement.sql()) : statement.sql();
-        if (query == null) {
-            return null;
-        }
-        Connection connection = statement.kind() == Kind.CATALOG_QUERY ? catalog() : transaction.querying();
-        try (PreparedStatement jdbc = connection.prepareStatement(query)) {
-            return ResultColumns.of(jdbc.getMetaData(), statement.columns()).completedBy(null);
-        }
     }
 
     /** Runs a statement other than COPY. */
@@ -132,7 +136,6 @@ final class Statements implements AutoCloseable {
                         connection(prepared.translated()),
                         parameters,
                         prepared.columns(),
-                        cache.isCurrent(prepared.translated()),
                         zone(),
                         running);
                 if (kind != Kind.CATALOG_QUERY) {
@@ -178,8 +181,8 @@ final class Statements implements AutoCloseable {
         if (kind == Kind.CATALOG_QUERY) {
             return catalog();
         }
-        return kind == Kind.WRITE || translated.locks()
-                ? transaction.writing(translated.nowait())
+        return kind == Kind.WRITE || translated.plan().locks()
+                ? transaction.writing(translated.plan().nowait())
                 : transaction.querying();
     }
 
@@ -195,7 +198,7 @@ final class Statements implements AutoCloseable {
     void requireAccess(Translated translated) {
         PgStatement statement = translated.statement();
         SqlAccess access = client.access();
-        if (translated.locks() && !client.mayWrite()) {
+        if (translated.plan().locks() && !client.mayWrite()) {
             throw new PgException("42501", "the token lacks the scope write, which locks of rows need");
         }
         switch (statement.kind()) {

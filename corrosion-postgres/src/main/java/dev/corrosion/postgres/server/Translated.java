@@ -1,72 +1,69 @@
 package dev.corrosion.postgres.server;
 
 import dev.corrosion.postgres.sql.PgStatement;
+import dev.corrosion.postgres.sql.Plan;
 import dev.corrosion.postgres.sql.SqlTranslator;
+import dev.corrosion.postgres.type.PgType;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
+import java.time.ZoneId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Text of a client with its translation, its JDBC statement and the columns of its last result. Not thread-safe. */
+/** Text of a client with its translation, its JDBC statement and the columns of its result. Not thread-safe. */
 final class Translated implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Translated.class);
 
-    private final String text;
-    private final boolean locks;
-    private final PgStatement statement;
+    /** What a translation depends on besides the schema: also the types that the client gives the parameters. */
+    record Source(String text, ZoneId zone, List<@Nullable PgType> declared) {}
+
+    private final Source source;
+    private final Plan plan;
 
     /** Translator, which is replaced with the schema. */
     private final SqlTranslator origin;
 
-    private @Nullable ResultColumns columns;
+    private final ResultColumns columns;
 
     /** JDBC statement that nobody uses, and its connection. */
     private @Nullable PreparedStatement idle;
 
     private @Nullable Connection owner;
 
-    Translated(String text, SqlTranslator origin) {
-        this.text = text;
-        this.locks = text.matches("(?is).*\\bfor\\s+(update|share|key|no)\\b.*");
-        this.statement = origin.translate(text);
+    Translated(Source source, SqlTranslator origin) {
+        this.source = source;
+        this.plan = origin.plan(source.text(), source.zone(), source.declared());
         this.origin = origin;
+        this.columns = new ResultColumns(plan.columnNames(), plan.statement().columns());
     }
 
     /** Returns the text of the client. */
     String text() {
-        return text;
+        return source.text();
+    }
+
+    Source source() {
+        return source;
+    }
+
+    Plan plan() {
+        return plan;
     }
 
     PgStatement statement() {
-        return statement;
+        return plan.statement();
     }
 
-    /** Returns the columns of the last result; null if there was none. They are valid as long as the schema is {@link #isOf} this one. */
-    @Nullable
     ResultColumns columns() {
         return columns;
     }
 
     boolean isOf(SqlTranslator translator) {
         return origin.equals(translator);
-    }
-
-    /** Returns the columns of a result. Types that only values tell are missing. */
-    ResultColumns columns(ResultSetMetaData found) throws SQLException {
-        ResultColumns known = columns;
-        if (known == null || !known.match(found)) {
-            known = ResultColumns.of(found, statement.columns());
-            columns = known;
-        }
-        return known;
-    }
-
-    void forgetColumns() {
-        columns = null;
     }
 
     /** Returns a JDBC statement, which is to be given back. */
@@ -79,7 +76,7 @@ final class Translated implements AutoCloseable {
         if (kept != null) {
             closeQuietly(kept);
         }
-        return connection.prepareStatement(statement.sql());
+        return connection.prepareStatement(statement().sql());
     }
 
     /** Keeps a JDBC statement for the next execution. */
@@ -107,13 +104,5 @@ final class Translated implements AutoCloseable {
         if (kept != null) {
             closeQuietly(kept);
         }
-    }
-
-    boolean locks() {
-        return locks;
-    }
-
-    boolean nowait() {
-        return locks && text.matches("(?is).*\\bnowait\\b.*");
     }
 }

@@ -1,130 +1,271 @@
 package dev.corrosion.postgres.sql;
 
+import static dev.corrosion.postgres.type.PgType.BOOL;
+import static dev.corrosion.postgres.type.PgType.FLOAT4;
+import static dev.corrosion.postgres.type.PgType.FLOAT8;
+import static dev.corrosion.postgres.type.PgType.INT2;
+import static dev.corrosion.postgres.type.PgType.INT4;
+import static dev.corrosion.postgres.type.PgType.INT8;
+import static dev.corrosion.postgres.type.PgType.INTERVAL;
+import static dev.corrosion.postgres.type.PgType.JSON;
+import static dev.corrosion.postgres.type.PgType.JSONB;
+import static dev.corrosion.postgres.type.PgType.NUMERIC;
+import static dev.corrosion.postgres.type.PgType.TEXT;
+import static dev.corrosion.postgres.type.PgType.UNKNOWN;
+import static dev.corrosion.postgres.type.PgType.UUID;
+
+import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Aggregate functions. */
+/** Analyses one call of an aggregate or window function. */
 final class Aggregates {
+    private static final Set<String> WINDOWS = TokenReader.words(
+            "row_number rank dense_rank ntile percent_rank cume_dist lag lead first_value last_value nth_value");
+    private static final Set<String> AGGREGATES =
+            TokenReader.words("count sum avg min max bool_and bool_or every string_agg array_agg"
+                    + " json_agg jsonb_agg json_object_agg jsonb_object_agg");
 
-    private static final Set<String> NAMES = Set.of(
-            "count",
-            "sum",
-            "avg",
-            "min",
-            "max",
-            "string_agg",
-            "array_agg",
-            "json_agg",
-            "jsonb_agg",
-            "json_object_agg",
-            "jsonb_object_agg",
-            "bool_and",
-            "bool_or",
-            "every");
+    private final ExpressionAnalyzer expressions;
+    private final Calls calls;
+    private final Casts casts;
+    private final Syntax.Call call;
+    private final List<Expr> arguments;
+    private final List<Expr.Order> order;
+    private final @Nullable Expr filter;
+    private final Expr.@Nullable Window window;
 
-    /** Place of FILTER and OVER in a translated aggregate. */
-    private static final String CLAUSES = "\u0001";
-
-    private Aggregates() {}
-
-    static boolean isAggregate(String name) {
-        return NAMES.contains(name);
+    Aggregates(ExpressionAnalyzer expressions, Syntax.Call call) {
+        this.expressions = expressions;
+        this.calls = expressions.analysis.calls;
+        this.casts = expressions.analysis.casts;
+        this.call = call;
+        this.arguments =
+                call.arguments().equals(List.of(new Syntax.Star(null))) ? List.of() : expressions.all(call.arguments());
+        this.order = order(call.order());
+        this.filter = expressions.clause(call.filter(), BOOL, "FILTER");
+        Syntax.Window over = call.window();
+        this.window = over == null ? null : window(completed(over, expressions.scope));
     }
 
-    /** Adds FILTER and OVER to an aggregate. */
-    static String withClauses(String sql, String clauses) {
-        return sql.contains(CLAUSES) ? sql.replace(CLAUSES, clauses) : sql + clauses;
+    static boolean isKnown(String name) {
+        return AGGREGATES.contains(name) || WINDOWS.contains(name);
     }
 
-    static Expr translate(Call call, Casts casts) {
-        if (call.star()) {
-            if (!call.name().equals("count")) {
-                throw call.undefined();
-            }
-            return Expr.of("count(*)", PgType.INT8);
+    /** Analyses {@code ARRAY(query)}. */
+    static Expr array(Analysis analysis, Query query, List<Expr> borrowed) {
+        Errors.require(query.fields().size() == 1, "42601", "the subquery must have one column");
+        Query.Derived rows = analysis.derived(query);
+        PgType type = Types.array(rows.value(0).type());
+        Expr items = new Expr.Aggregate(
+                "group_concat",
+                TEXT,
+                List.of(analysis.calls.call("$item", rows.value(0))),
+                false,
+                List.of(),
+                null,
+                null);
+        Expr array = analysis.calls.call("$brackets", Op.COALESCE.of(TEXT, items, Expr.of("")));
+        Query all = new Query.Select(
+                List.of(new Query.Field("array", array)),
+                rows,
+                null,
+                new Query.Groups(List.of(), null),
+                false,
+                Query.Range.ALL);
+        return new Expr.Subquery(Syntax.Use.SCALAR, all, type, borrowed);
+    }
+
+    Expr analyse() {
+        String name = call.name();
+        Errors.require(!name.equals("count") || !call.arguments().isEmpty(), "42809", "write count(*)");
+        Errors.require(window != null || !WINDOWS.contains(name), "42809", name + " needs an OVER clause");
+        Errors.refuse(
+                window != null && (call.distinct() || !order.isEmpty()),
+                "DISTINCT or ORDER BY in a window function",
+                "use a subquery");
+        if (window == null) {
+            Expr all = Grouping.ofOneRow(Op.ROW.of(PgType.RECORD, arguments), "an aggregate");
+            Errors.refuse(
+                    all.contains(Expr.Column.class::isInstance)
+                            && !all.contains(part -> expressions.scope.owner(part) != null),
+                    "an aggregate of columns of another query",
+                    "move it to that query");
         }
-        boolean pair = call.name().equals("string_agg") || call.name().endsWith("_object_agg");
-        if (call.size() != (pair ? 2 : 1)) {
-            throw call.undefined();
+        Expr value = arguments.isEmpty() ? Expr.of(0) : casts.typed(arguments.get(0));
+        if (call.distinct()) {
+            Types.comparable(value);
+            Errors.require(
+                    order.stream().allMatch(term -> term.value().equals(value)),
+                    "42P10",
+                    "an aggregate with DISTINCT can be sorted by its argument only");
         }
-        Expr value = Casts.settled(casts.coerce(call.argument(0), PgType.TEXT));
-        String distinct = call.distinct() ? "DISTINCT " : "";
-        String list = distinct + value.sql() + call.order();
         PgType type = value.type();
-        return switch (call.name()) {
-            case "count" -> Expr.of("count(" + list + ')', PgType.INT8, value);
-            case "sum" -> {
-                Expr sum = Expr.of("sum(" + list + ')', sumType(call, type), value);
-                yield type == PgType.NUMERIC ? sum.with(Expr.DECIMAL) : sum;
+        return switch (name + '/' + arguments.size()) {
+            case "count/0", "row_number/0", "rank/0", "dense_rank/0" -> of(name, INT8);
+            case "percent_rank/0", "cume_dist/0" -> of(name, FLOAT8);
+            case "count/1" -> of(name, INT8, value);
+            case "sum/1", "avg/1" -> total(name, value);
+            case "min/1", "max/1" ->
+                of(name, type, only(!EnumSet.of(BOOL, JSON, JSONB, UUID).contains(type), value));
+            case "bool_and/1", "every/1", "bool_or/1" ->
+                of(name.equals("bool_or") ? "max" : "min", BOOL, only(type == BOOL || type == UNKNOWN, value));
+            case "array_agg/1" -> collected(value);
+            case "string_agg/2" -> strings(value, Op.COALESCE.of(TEXT, casts.to(arguments.get(1), TEXT), Expr.of("")));
+            case "json_agg/1", "jsonb_agg/1" ->
+                json(
+                        call.distinct()
+                                ? calls.call("$spaced", calls.call("to_json", collected(value)))
+                                : calls.call(
+                                        "$brackets",
+                                        joined(
+                                                Op.COALESCE.of(TEXT, calls.call("to_json", value), Expr.of("null")),
+                                                Expr.of(", "))));
+            case "json_object_agg/2", "jsonb_object_agg/2" -> {
+                Expr member = calls.call(
+                        "$member",
+                        calls.call("to_json", only(!call.distinct(), value)),
+                        calls.call("to_json", arguments.get(1)));
+                yield json(calls.call("$braces", joined(member, Expr.of(", "))));
             }
-            case "avg" -> {
-                requireNumber(call, type);
-                boolean decimal = type == PgType.NUMERIC || Types.isInteger(type);
-                Expr average = Expr.of("avg(" + list + ')', decimal ? PgType.NUMERIC : PgType.FLOAT8, value);
-                yield decimal ? average.with(Expr.DECIMAL) : average;
+            case "first_value/1", "last_value/1", "lag/1", "lead/1" -> of(name, type, value);
+            case "ntile/1" -> of(name, INT4, offset(arguments.get(0), 1, "22014"));
+            case "nth_value/2" -> of(name, type, value, offset(arguments.get(1), 1, "22016"));
+            case "lag/2", "lead/2" -> of(name, type, value, offset(arguments.get(1), 0, "0A000"));
+            case "lag/3", "lead/3" -> {
+                List<Expr> values = casts.unified(List.of(value, arguments.get(2)));
+                yield of(
+                        name, values.get(0).type(), values.get(0), offset(arguments.get(1), 0, "0A000"), values.get(1));
             }
-            case "min", "max" -> Expr.of(call.name() + '(' + list + ')', type, value);
-            case "bool_and", "every" -> Expr.of("min(" + list + ')', PgType.BOOL, value);
-            case "bool_or" -> Expr.of("max(" + list + ')', PgType.BOOL, value);
-            case "string_agg" -> join(call, value, casts);
-            case "array_agg" ->
-                Expr.of(
-                        "nullif(json_group_array(" + list + ')' + CLAUSES + ",'[]')",
-                        type == null ? null : type.array(),
-                        value);
-            case "json_agg", "jsonb_agg" ->
-                Expr.of(
-                        "nullif(json_group_array(" + distinct + json(value) + call.order() + ')' + CLAUSES + ",'[]')",
-                        PgType.JSONB,
-                        value);
-            default ->
-                Expr.of(
-                        "nullif(json_group_object(" + list + ',' + json(call.argument(1)) + ')' + CLAUSES + ",'{}')",
-                        PgType.JSONB,
-                        value,
-                        call.argument(1));
+            default -> throw Calls.undefined(name, arguments);
         };
     }
 
-    private static void requireNumber(Call call, @Nullable PgType type) {
-        if (type != null && !Types.isNumber(type)) {
-            throw call.undefined();
+    private Expr only(boolean defined, Expr value) {
+        if (!defined) {
+            throw Calls.undefined(call.name(), arguments);
         }
+        return value;
     }
 
-    private static @Nullable PgType sumType(Call call, @Nullable PgType type) {
-        requireNumber(call, type);
-        return type == PgType.INT8 ? PgType.NUMERIC : Types.isInteger(type) ? PgType.INT8 : type;
+    private Expr of(String name, PgType type, Expr... values) {
+        return new Expr.Aggregate(name, type, List.of(values), call.distinct(), List.of(), filter, window);
     }
 
-    /** Marks JSON as such, which would otherwise become a text in quotes. */
-    static String json(Expr value) {
-        if (value.type() == PgType.BOOL) {
-            return "json(CASE " + value.sql() + " WHEN 0 THEN 'false' WHEN 1 THEN 'true' END)";
-        }
-        boolean json = value.type() == PgType.JSON
-                || value.type() == PgType.JSONB
-                || (value.type() != null && value.type().element() != null);
-        return json ? "json(" + value.sql() + ')' : value.sql();
+    private Expr offset(Expr value, int least, String sqlState) {
+        return calls.call(
+                "$least",
+                casts.implicit(value, INT4, call.name()),
+                Expr.of(least),
+                Expr.of(sqlState),
+                Expr.of("the number in " + call.name()));
     }
 
-    private static Expr join(Call call, Expr value, Casts casts) {
-        Expr separator = casts.coerce(call.argument(1), PgType.TEXT);
-        Expr text = Casts.text(value);
-        if (call.distinct()) {
-            if (!separator.sql().equals("','") || !call.order().isEmpty()) {
-                throw new PgException(
-                        "0A000",
-                        "string_agg(DISTINCT ..) needs the separator ',' and no ORDER BY; use a subquery with DISTINCT");
-            }
-            return Expr.of("group_concat(DISTINCT " + text.sql() + ')', PgType.TEXT, value);
+    private Expr total(String name, Expr value) {
+        PgType type = value.type();
+        boolean sum = name.equals("sum");
+        if (type == UNKNOWN || type == FLOAT8 || (type == FLOAT4 && !sum)) {
+            return of(name, sum ? type : FLOAT8, value);
         }
-        return Expr.of(
-                "group_concat(" + text.sql() + ',' + separator.sql() + call.order() + ')',
-                PgType.TEXT,
-                value,
-                separator);
+        Errors.refuse(type == FLOAT4 || type == INTERVAL, name + " of " + type.typeName(), "use double precision");
+        only(type == NUMERIC || Types.isInteger(type), value);
+        Expr total = type == INT2 || type == INT4 ? of("sum", INT8, value) : exactSum(value);
+        return sum ? total : calls.call("/", casts.to(total, NUMERIC), of("count", INT8, value));
+    }
+
+    /** SQLite adds faster than Java, and also in windows. It gets parts of the values, whose sums do not overflow. */
+    private Expr exactSum(Expr value) {
+        if (window == null && (call.distinct() || !(value instanceof Expr.Column) || value.type() != INT8)) {
+            return of(SqlFunctions.SUM, NUMERIC, value);
+        } else if (value.type() == INT8) {
+            return calls.call(
+                    "$halves", Lists.map(List.of("$high", "$low"), half -> of("sum", INT8, calls.call(half, value))));
+        }
+        List<Expr> sums = new ArrayList<>(List.of(of("max", INT4, calls.call("scale", value))));
+        Decimals.PARTS.forEach(place -> sums.add(of("sum", INT8, calls.call("$part", value, Expr.of(place)))));
+        return calls.call("$parts", sums);
+    }
+
+    private Expr joined(Expr text, Expr separator) {
+        List<Expr.Order> sorted =
+                call.distinct() && order.isEmpty() ? List.of(new Expr.Order(arguments.get(0), false, false)) : order;
+        return new Expr.Aggregate("group_concat", TEXT, List.of(text, separator), false, sorted, filter, window);
+    }
+
+    private Expr collected(Expr value) {
+        PgType type = Types.array(value.type());
+        Expr array = calls.call("$brackets", joined(calls.call("$item", value), Expr.of(",")))
+                .as(type);
+        return call.distinct() ? calls.call("$distinct", array).as(type) : array;
+    }
+
+    private Expr strings(Expr value, Expr separator) {
+        Expr text = casts.to(only(Types.common(value.type(), TEXT) != null, value), TEXT);
+        if (!call.distinct() && window == null) {
+            return joined(text, separator);
+        }
+        // SQLite has no separator with DISTINCT, and loses empty texts in a window
+        only(!separator.contains(Expr.Column.class::isInstance), separator);
+        return calls.call("$join", collected(text), separator);
+    }
+
+    private Expr json(Expr text) {
+        return casts.to(text.as(JSON), call.name().startsWith("jsonb") ? JSONB : JSON);
+    }
+
+    private List<Expr.Order> order(List<Syntax.Order> terms) {
+        return Lists.map(
+                terms, term -> new Expr.Order(expressions.key(term.value()), term.descending(), term.nullsFirst()));
+    }
+
+    /** Adds the clauses of the window that a window names. */
+    static Syntax.Window completed(Syntax.Window window, Scope scope) {
+        if (window.base() == null) {
+            return window;
+        }
+        Syntax.Window base = scope.windows.get(window.base());
+        if (base == null) {
+            throw new PgException("42704", "window \"" + window.base() + "\" does not exist");
+        }
+        Errors.require(
+                window.partition().isEmpty()
+                        && (window.order().isEmpty() || base.order().isEmpty())
+                        && (window.frame() == null || base.frame() == null),
+                "42P20",
+                "a window cannot replace the clauses of another one");
+        return new Syntax.Window(
+                null,
+                base.partition(),
+                Lists.concat(base.order(), window.order()),
+                window.frame() == null ? base.frame() : window.frame());
+    }
+
+    private Expr.Window window(Syntax.Window over) {
+        List<Expr> partition = Lists.map(over.partition(), expressions::key);
+        List<Expr.Order> terms = order(over.order());
+        Syntax.Frame frame = over.frame();
+        return frame == null
+                ? new Expr.Window(partition, terms, null, null, null)
+                : new Expr.Window(
+                        partition, terms, frame, bound(frame, frame.start(), terms), bound(frame, frame.end(), terms));
+    }
+
+    private @Nullable Expr bound(Syntax.Frame frame, Syntax.Bound bound, List<Expr.Order> terms) {
+        PgType type = INT8;
+        if (bound.offset() != null && frame.unit().equals("range")) {
+            Errors.require(terms.size() == 1, "42P20", "RANGE with an offset needs one value in ORDER BY");
+            type = terms.get(0).value().type();
+            Errors.refuse(
+                    !Types.isInteger(type) && type != FLOAT8, "RANGE with an offset of " + type.typeName(), "use ROWS");
+        }
+        // SQLite takes no function here
+        return type == FLOAT8 && bound.offset() instanceof Syntax.Digits
+                ? new Expr.Constant(Double.valueOf(((Syntax.Digits) bound.offset()).text()), type)
+                : expressions.clause(bound.offset(), type, "a frame");
     }
 }

@@ -1,90 +1,146 @@
 package dev.corrosion.postgres.sql;
 
-import static dev.corrosion.postgres.type.PgType.INT4;
-import static dev.corrosion.postgres.type.PgType.JSONB;
-import static dev.corrosion.postgres.type.PgType.TEXT;
-import static dev.corrosion.postgres.type.PgType.TEXT_ARRAY;
+import static dev.corrosion.postgres.type.PgType.BOOL;
+import static dev.corrosion.postgres.type.PgType.BYTEA;
+import static dev.corrosion.postgres.type.PgType.JSON;
 
+import dev.corrosion.postgres.sql.Routine.Arguments;
 import dev.corrosion.postgres.type.PgType;
-import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Functions of arrays and JSON values. */
+/** Operators and functions of arrays with one dimension, and of lists of arguments. */
 final class ArrayFunctions {
-
     private ArrayFunctions() {}
 
-    static void addTo(Map<String, Call.Function> functions) {
-        functions.put(
-                "array_to_string",
-                Functions.of(
-                        "iif(#1 IS NULL,NULL,coalesce((SELECT group_concat(value,#2) FROM json_each(#1)),''))",
-                        TEXT,
-                        TEXT_ARRAY,
-                        TEXT));
-        functions.put(
-                "string_to_array",
-                Functions.of(
-                        "iif(#1='','[]','['||replace(json_quote(replace(#1,#2,char(1))),'\\u0001','\",\"')||']')",
-                        TEXT_ARRAY,
-                        TEXT,
-                        TEXT));
-        functions.put("cardinality", Functions.of("json_array_length(#1)", INT4, TEXT_ARRAY));
-        Functions.put(
-                functions,
-                Set.of("array_length", "array_upper"),
-                (call, casts) -> call.size() == 2 && call.argument(1).sql().equals("1")
-                        ? Functions.of("nullif(json_array_length(#1),0)", INT4, TEXT_ARRAY)
-                                .translate(Call.of(call.name(), call.argument(0)), casts)
-                        : null);
-        Functions.put(
-                functions,
-                Set.of("json_array_length", "jsonb_array_length"),
-                Functions.of("json_array_length(#1)", INT4, JSONB));
-        Functions.put(
-                functions,
-                Set.of("json_typeof", "jsonb_typeof"),
-                Functions.of(
-                        "(CASE json_type(#1) WHEN 'true' THEN 'boolean' WHEN 'false' THEN 'boolean' WHEN 'integer' THEN 'number' WHEN 'real' THEN"
-                                + " 'number' WHEN 'text' THEN 'string' ELSE json_type(#1) END)",
-                        TEXT,
-                        JSONB));
-        Functions.put(
-                functions,
-                Set.of("json_build_object", "jsonb_build_object"),
-                (call, casts) -> build("json_object(", call, casts));
-        Functions.put(
-                functions,
-                Set.of("json_build_array", "jsonb_build_array"),
-                (call, casts) -> build("json_array(", call, casts));
-        Functions.put(functions, Set.of("to_json", "to_jsonb"), ArrayFunctions::toJson);
+    static void addTo(Routines table) {
+        for (PgType type : Values.SCALARS) {
+            if (type != JSON) {
+                table.of(type).java("greatest(T...) T?", a -> extreme(type, a.all(), 1));
+                table.of(type).java("least(T...) T?", a -> extreme(type, a.all(), -1));
+            }
+            if (type != BYTEA) {
+                shapes(table.of(type), type);
+                contents(table.of(type), type);
+            }
+        }
+        table.java(
+                "string_to_array(text,text) text[]?",
+                a -> a.find(0) == null
+                        ? null
+                        : a.text(0).isEmpty()
+                                ? List.of()
+                                : a.find(1) == null
+                                        ? a.text(0)
+                                                .codePoints()
+                                                .mapToObj(Character::toString)
+                                                .toList()
+                                        : TextFunctions.split(a.text(0), a.text(1)));
+        table.java(
+                "$join(text[],text) text",
+                a -> a.list(0).stream().allMatch(Objects::isNull) ? null : TextFunctions.join(a.list(0), a.text(1)));
+        table.sql("$brackets(text) text", "('['||#1||']')");
+        table.sql("$item(unknown) text", "json_quote(#1)");
+        table.sql("$pair(unknown,int8) record", "json_object('x',#1,'n',#2)");
+        table.sql("$field(record,text) unknown", "(#1->>#2)");
     }
 
-    private static @Nullable Expr build(String function, Call call, Casts casts) {
-        boolean object = function.startsWith("json_object");
-        if (object && call.size() % 2 != 0) {
-            return null;
-        }
-        List<Expr> arguments = new ArrayList<>();
-        for (int i = 0; i < call.size(); i++) {
-            Expr value = casts.coerce(call.argument(i), TEXT);
-            boolean key = object && i % 2 == 0;
-            arguments.add(key ? Casts.text(value) : Expr.of(Aggregates.json(value), value.type(), value));
-        }
-        return Expr.of(function + Comparisons.join(arguments) + ')', JSONB, arguments);
+    private static void shapes(Routines t, PgType type) {
+        t.java("$array(T...) T[]?", Arguments::all);
+        t.java("$item(T) text?", a -> Values.item(type, a.find(0)));
+        t.java(
+                "$pad(T[],int4) T[]?",
+                a -> a.find(1) == null
+                        ? null
+                        : Arrays.asList(Arrays.copyOf(a.list(0).toArray(), Values.sized(a.whole(1)))));
+        t.java("[](T[],int8,int4) T", a -> at(a.list(0), a.whole(1) - a.whole(2)));
+        t.sql("cardinality(T[]) int4", "json_array_length(#1)");
+        t.sql("array_length array_upper(T[],int4) int4", "iif(#2=1,nullif(json_array_length(#1),0),NULL)");
+        t.sql("array_lower(T[],int4) int4", "iif(#2=1 AND json_array_length(#1),1,NULL)");
+        t.java("generate_subscripts(T[],int4,int4) int4[]", a -> IntStream.range(
+                        0, a.whole(1) == 1 ? a.list(0).size() : 0)
+                .mapToObj(i -> i + a.whole(2))
+                .toList());
+        t.java("|| array_cat(T[],T[]) T[]?", a -> a.find(0) == null ? a.find(1) : Lists.concat(a.list(0), a.list(1)));
+        t.java("|| array_append(T[],T) T[]?", a -> Lists.concat(a.list(0), Collections.singletonList(a.find(1))));
+        t.java("|| array_prepend(T,T[]) T[]?", a -> Lists.concat(Collections.singletonList(a.find(0)), a.list(1)));
     }
 
-    private static @Nullable Expr toJson(Call call, Casts casts) {
-        if (call.size() != 1) {
-            return null;
+    private static void contents(Routines t, PgType type) {
+        t.java("array_to_string(T[],text,zone) text", a -> TextFunctions.join(printed(type, a), a.text(1)));
+        t.java(
+                "array_to_string(T[],text,text,zone) text?",
+                a -> a.find(0) == null || a.find(1) == null
+                        ? null
+                        : TextFunctions.join(
+                                printed(type, a).stream()
+                                        .map(item -> item == null ? a.find(2) : item)
+                                        .toList(),
+                                a.text(1)));
+        t.java("::(T[],zone) text[]", a -> type == BOOL ? a.list(0) : printed(type, a));
+        t.java(
+                "::(text[],zone) T[]",
+                a -> map(a.list(0), item -> Values.read(type, Values.parse(type, (String) item, a.zone()))));
+        t.java(
+                "array_remove(T[],T) T[]?",
+                a -> a.find(0) == null
+                        ? null
+                        : a.list(0).stream()
+                                .filter(item -> Values.compare(type, item, a.find(1)) != 0)
+                                .toList());
+        t.java("array_position(T[],T) int4?", a -> {
+            long before = a.list(0).stream()
+                    .takeWhile(item -> Values.compare(type, item, a.find(1)) != 0)
+                    .count();
+            return before == a.list(0).size() ? null : before + 1;
+        });
+        t.java("$distinct(T[]) T[]", a -> a.list(0).stream()
+                .filter(new TreeSet<Object>((x, y) -> Values.compare(type, x, y))::add)
+                .toList());
+        t.java("$any(T,T[],text) bool?", a -> quantified(type, a, true));
+        t.java("$all(T,T[],text) bool?", a -> quantified(type, a, false));
+    }
+
+    static @Nullable Object at(List<?> items, long index) {
+        return index < 0 || index >= items.size() ? null : items.get((int) index);
+    }
+
+    /** Converts the elements that are not null. */
+    static List<?> map(List<?> items, UnaryOperator<Object> conversion) {
+        return items.stream()
+                .map(item -> item == null ? null : conversion.apply(item))
+                .toList();
+    }
+
+    private static List<?> printed(PgType type, Arguments a) {
+        return map(a.list(0), item -> Values.print(type, item, a.zone()));
+    }
+
+    private static @Nullable Object extreme(PgType type, List<?> values, int sign) {
+        return values.stream()
+                .filter(Objects::nonNull)
+                .max((x, y) -> sign * Values.compare(type, x, y))
+                .orElse(null);
+    }
+
+    /** One comparison with the deciding result is enough; without one, a null makes the result null. */
+    private static @Nullable Boolean quantified(PgType type, Arguments a, boolean deciding) {
+        Object value = a.find(0);
+        boolean unknown = a.raw().get(1) == null;
+        for (Object item : a.list(1)) {
+            if (value == null || item == null) {
+                unknown = true;
+            } else if ((a.text(2).indexOf("<=>".charAt(1 + Integer.signum(Values.compare(type, value, item)))) >= 0)
+                    == deciding) {
+                return deciding;
+            }
         }
-        Expr value = casts.coerce(call.argument(0), TEXT);
-        return Expr.of(
-                "iif(" + value.sql() + " IS NULL,NULL,json_quote(" + Aggregates.json(value) + "))",
-                PgType.JSONB,
-                value);
+        return unknown ? null : !deciding;
     }
 }

@@ -1,313 +1,214 @@
 package dev.corrosion.postgres.sql;
 
-import dev.corrosion.postgres.sql.Types.Category;
-import dev.corrosion.postgres.type.Interval;
+import static dev.corrosion.postgres.type.PgType.BPCHAR;
+import static dev.corrosion.postgres.type.PgType.DATE;
+import static dev.corrosion.postgres.type.PgType.FLOAT4;
+import static dev.corrosion.postgres.type.PgType.FLOAT8;
+import static dev.corrosion.postgres.type.PgType.INTERVAL;
+import static dev.corrosion.postgres.type.PgType.JSON;
+import static dev.corrosion.postgres.type.PgType.JSONB;
+import static dev.corrosion.postgres.type.PgType.NUMERIC;
+import static dev.corrosion.postgres.type.PgType.TEXT;
+import static dev.corrosion.postgres.type.PgType.TIME;
+import static dev.corrosion.postgres.type.PgType.TIMESTAMP;
+import static dev.corrosion.postgres.type.PgType.UNKNOWN;
+import static dev.corrosion.postgres.type.PgType.UUID;
+
+import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import java.util.EnumSet;
-import java.util.Set;
-import java.util.function.UnaryOperator;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Conversions between types, which fail where those of PostgreSQL do instead of returning 0 as in SQLite. */
+/** Puts conversions into the typed tree. */
 final class Casts {
+    private final Analysis analysis;
 
-    /** Longest text that is repeated instead of evaluated in a subquery. */
-    private static final int MAX_REPEATED = 200;
-
-    /** Greater than every number but less than every text that is none. */
-    private static final String INFINITY = "CAST(9e999 AS REAL)";
-
-    /** Types whose values are numbers or names of objects; the catalogue has a function such as regclassout for each. */
-    private static final Set<PgType> OBJECT_NAMES =
-            EnumSet.of(PgType.REGCLASS, PgType.REGTYPE, PgType.REGPROC, PgType.REGNAMESPACE);
-
-    private final Translation translation;
-
-    Casts(Translation translation) {
-        this.translation = translation;
+    Casts(Analysis analysis) {
+        this.analysis = analysis;
     }
 
-    Operators operators() {
-        return translation.expressions.operators();
+    /** A parameter that is declared as text gets the type of its context too, as drivers send many types that way. */
+    Expr parameter(int number) {
+        List<@Nullable PgType> types = analysis.parameters;
+        while (types.size() < number) {
+            types.add(types.size() < analysis.declared.size() ? analysis.declared.get(types.size()) : null);
+        }
+        PgType type = types.get(number - 1);
+        Expr parameter = new Expr.Untyped(null, number);
+        return type == null || Types.base(type) == TEXT ? parameter : to(parameter, type);
     }
 
-    Expr call(String function, Expr... arguments) {
-        return Functions.translate(translation, Call.of(function, arguments));
+    /** Makes a text of what has found no other type. */
+    Expr typed(Expr value) {
+        Errors.refuse(value.is(Op.ROW), "a row as a value", "use its columns");
+        return value instanceof Expr.Untyped ? to(value, TEXT) : value;
     }
 
-    /** Gives a literal, parameter or null the type that its context has. Other expressions stay as they are. */
-    Expr coerce(Expr value, @Nullable PgType type) {
-        if (type == null || !value.isUntyped()) {
+    private Expr resolved(Expr.Untyped value, PgType type) {
+        String text = value.text();
+        int number = value.parameter();
+        if (number == 0) {
+            return new Expr.Constant(text == null ? null : Values.parse(type, text, analysis.zone), type);
+        }
+        PgType known = Objects.requireNonNullElse(analysis.parameters.get(number - 1), type);
+        analysis.parameters.set(number - 1, known == UNKNOWN ? null : known);
+        return to(Expr.Stored.of(new Expr.Parameter(number, known), -1), type);
+    }
+
+    /** Converts a value. A time in a text column is a stored time, which does not depend on the zone of the session. */
+    Expr to(Expr value, PgType type) {
+        boolean stored =
+                Types.TIMES.contains(type) && value instanceof Expr.Column && Types.common(value.type(), TEXT) != null;
+        PgType form = type == DATE ? TIMESTAMP : type;
+        return cast(stored ? Expr.Stored.of(value.as(form), -1) : value, type);
+    }
+
+    private Expr cast(Expr value, PgType type) {
+        if (value instanceof Expr.Untyped untyped) {
+            return resolved(untyped, type);
+        } else if (typed(value).type() == type) {
             return value;
         }
-        Expr.Detail detail = value.detail();
-        if (detail instanceof Expr.Parameter parameter) {
-            translation.setType(parameter, type);
-            return Expr.of(value.sql(), type).named(value.name());
-        } else if (detail instanceof Expr.Literal literal) {
-            return constant(literal.text(), type).named(value.name());
+        PgType from = Types.base(value.type());
+        PgType to = Types.base(type);
+        if (value.type() == BPCHAR) {
+            return to(analysis.calls.call("rtrim", value.as(TEXT)), type);
+        } else if (from == UNKNOWN && value.type() != UNKNOWN) {
+            return to == TEXT
+                    ? new Expr.CatalogCall(value.type().shortName() + "out", type, List.of(value))
+                    : value.as(type);
+        } else if (to == UNKNOWN) {
+            return (from == NUMERIC ? analysis.calls.call("$number", value) : value).as(type);
+        } else if (from == to || (Types.isInteger(from) && Types.isInteger(to) && Types.widens(from, to))) {
+            return value.as(type);
+        } else if (Types.isInteger(from) && to == NUMERIC) {
+            return new Expr.Stored(value, NUMERIC, -1);
         }
-        return Expr.of(value.sql(), type).named(value.name());
+        Routine cast = Routines.exact("::" + to.shortName(), List.of(to == TEXT ? value.type() : from));
+        if (cast == null) {
+            throw new PgException("42846", "no conversion from " + from.typeName() + " to " + type.typeName());
+        }
+        return analysis.calls.apply(cast, List.of(value)).as(type);
     }
 
-    private static Expr constant(String text, PgType type) {
-        if (type == PgType.INTERVAL) {
-            Interval interval = Interval.parse(text);
-            return Expr.of(SqlText.literal(interval.toIso()), type).with(new Expr.Length(interval));
+    /** Analyses {@code value::type}. */
+    Expr explicit(Expr value, TypeName target) {
+        if (target.isObjectName() && !Types.isArray(target.type())) {
+            return analysis.calls.inCatalog("pg_" + target.name(), target.type(), List.of(value));
         }
-        Object value = type.parse(text);
-        return Expr.of(SqlText.value(value), type).with(new Expr.Constant(value));
+        if (target.type() == PgType.NAME || target.type() == PgType.CHAR) {
+            return analysis.calls
+                    .call("left", cast(value, TEXT), Expr.of(target.type() == PgType.NAME ? 63 : 1))
+                    .as(target.type());
+        }
+        return limited(cast(value, target.type()), target.length(), target.scale(), "");
     }
 
-    /** Translates {@code value::type}. */
-    Expr cast(Expr unsettled, TypeName target) {
-        Expr value = settled(unsettled);
-        if (target.isObjectName()) {
-            translation.useCatalog("the type " + target.name());
-            PgType named = PgType.named(target.name());
-            PgType type = named == null ? PgType.REGCLASS : named;
-            return Expr.of("pg_" + target.name() + '(' + value.sql() + ')', type, value)
-                    .named(value.name());
-        }
-        PgType type = target.type();
-        Expr result;
-        if (value.isUntyped()) {
-            result = coerce(value, type);
-        } else if (value.type() == type || type.element() != null) {
-            result = value.typed(type);
-        } else if (translation.catalog) {
-            result = inCatalog(value, type);
-        } else {
-            result = converted(value, type);
-        }
-        Expr named = shortened(result, target).named(value.name());
-        return value.name().equals(Expr.UNNAMED) || value.has(Expr.WEAK_NAME)
-                ? named.named(type.shortName()).with(Expr.WEAK_NAME)
-                : named;
-    }
-
-    /** Values of the catalogue are known to fit. */
-    private static Expr inCatalog(Expr value, PgType type) {
-        if (value.type() == PgType.BOOL && Types.isText(type)) {
-            return text(value);
-        }
-        PgType from = value.type();
-        if (Types.isText(type) && from != null && OBJECT_NAMES.contains(from)) {
-            return Expr.of(from.shortName() + "out(" + value.sql() + ')', type, value);
-        }
-        String sql = Types.isText(type) || type == PgType.CHAR
-                ? "CAST(" + value.sql() + " AS TEXT)"
-                : Types.isInteger(type) && !OBJECT_NAMES.contains(from)
-                        ? "CAST(" + value.sql() + " AS INTEGER)"
-                        : value.sql();
-        return Expr.of(sql, type, value);
-    }
-
-    private Expr converted(Expr value, PgType type) {
-        if (Types.isInteger(type)) {
-            return integer(value, type);
-        }
-        return switch (type) {
-            case TEXT, VARCHAR, BPCHAR, NAME, CHAR -> text(value).typed(type);
-            case FLOAT4, FLOAT8, NUMERIC -> number(value, type);
-            case BOOL -> bool(value);
-            case DATE, TIMESTAMP, TIMESTAMPTZ, TIME -> Times.cast(this, value, type);
-            case UUID -> uuid(value);
-            case JSON, JSONB -> json(value, type);
-            case BYTEA -> {
-                if (value.type() != null) {
-                    throw impossible(value, type);
-                }
-                yield Expr.of("CAST(" + value.sql() + " AS BLOB)", type, value);
-            }
-            default -> throw impossible(value, type);
-        };
-    }
-
-    static PgException impossible(Expr value, PgType type) {
-        PgType from = value.type();
-        return new PgException(
-                "42846",
-                "no conversion from " + (from == null ? "unknown" : from.typeName()) + " to " + type.typeName());
-    }
-
-    /** Returns the text that PostgreSQL has for a value. */
-    static Expr text(Expr value) {
-        PgType type = value.type();
-        String sql = value.sql();
-        if (value.detail() instanceof Expr.Digits digits) {
-            return Expr.of(SqlText.literal(digits.text()), PgType.TEXT);
-        } else if (type == PgType.BOOL) {
-            sql = "CASE " + sql + " WHEN 0 THEN 'false' WHEN 1 THEN 'true' END";
-            return Expr.of('(' + sql + ')', PgType.TEXT, value);
-        } else if (Types.isTimestamp(type)) {
-            sql = Times.text(sql, type == PgType.TIMESTAMPTZ);
-        } else if (type == PgType.BYTEA) {
-            sql = "('\\x'||lower(hex(" + sql + ")))";
-        } else if (type == PgType.FLOAT4 || type == PgType.FLOAT8 || type == PgType.NUMERIC) {
-            sql = "replace(replace(" + sql + "||'$','.0$','$'),'.0e','e')";
-            sql = "rtrim(" + sql + ",'$')";
-        } else if (type == null || Types.isInteger(type)) {
-            sql = "CAST(" + sql + " AS TEXT)";
-        }
-        return Expr.of(sql, PgType.TEXT, value);
-    }
-
-    private Expr integer(Expr value, PgType type) {
-        PgType from = value.type();
-        if (from == PgType.BOOL
-                || (Types.isInteger(from) && (type == PgType.INT8 || (type == PgType.INT4 && from == PgType.INT2)))) {
-            return Expr.of(value.sql(), type, value);
-        }
-        Category category = Types.category(from);
-        if (category == Category.BYTES || (category == Category.TEXT && !Types.isText(from))) {
-            throw impossible(value, type);
-        }
-        String range = type == PgType.INT2
-                ? " BETWEEN -32768 AND 32767"
-                : type == PgType.INT8
-                        ? " BETWEEN -9223372036854775807-1 AND 9223372036854775807"
-                        : type == PgType.OID ? " BETWEEN 0 AND 4294967295" : " BETWEEN -2147483648 AND 2147483647";
-        String outOfRange = RaisedErrors.raise("22003", type.typeName() + " out of range");
-        return once(value, type, v -> {
-            String valid = "typeof(" + v + "+0)='integer' AND " + v + "<" + INFINITY;
-            String rounded = from == PgType.FLOAT8 || from == PgType.FLOAT4 ? roundedToEven(v) : "round(" + v + ')';
-            String number = Types.isInteger(from)
-                    ? "CASE WHEN " + v + range + " THEN " + v
-                    : "CASE WHEN " + valid + " THEN CASE WHEN " + v + "+0" + range + " THEN " + v + "+0 ELSE "
-                            + outOfRange + " END"
-                            + (Types.isText(from)
-                                    ? ""
-                                    : " WHEN typeof(" + v + ")='real' AND " + rounded + range + " THEN CAST(" + rounded
-                                            + " AS INTEGER)");
-            String otherwise = Types.isNumber(from)
-                    ? outOfRange
-                    : "CASE WHEN typeof(" + v + ")='real' THEN " + outOfRange + " ELSE "
-                            + RaisedErrors.raise("22P02", "not a value of type " + type.typeName() + ':', v)
-                            + " END";
-            return number + " WHEN " + v + " IS NOT NULL THEN " + otherwise + " END";
-        });
-    }
-
-    /** PostgreSQL rounds a half to the even number if it is a float, and away from zero if it is a numeric. */
-    static String roundedToEven(String v) {
-        return "CASE WHEN abs(" + v + "-trunc(" + v + "))=0.5 THEN 2*round(" + v + "/2) ELSE round(" + v + ") END";
-    }
-
-    private Expr number(Expr value, PgType type) {
-        if (Types.isNumber(value.type())) {
-            boolean real = type != PgType.NUMERIC;
-            return Expr.of(real ? "CAST(" + value.sql() + " AS REAL)" : value.sql(), type, value);
-        } else if (value.type() != null && !Types.isText(value.type())) {
-            throw impossible(value, type);
-        }
-        String zero = type == PgType.NUMERIC ? "+0" : "+0.0";
-        return once(
-                value,
-                type,
-                v -> "CASE WHEN " + v + "<=" + INFINITY + " THEN " + v + zero + " WHEN " + v + " IS NOT NULL THEN "
-                        + RaisedErrors.raise("22P02", "not a value of type " + type.typeName() + ':', v)
-                        + " END");
-    }
-
-    private Expr bool(Expr value) {
-        if (Types.isInteger(value.type())) {
-            return Expr.of('(' + value.sql() + "<>0)", PgType.BOOL, value);
-        } else if (value.type() != null && !Types.isText(value.type())) {
-            throw impossible(value, PgType.BOOL);
-        }
-        return once(
-                value,
-                PgType.BOOL,
-                v -> "CASE WHEN lower(trim(" + v + ")) IN ('t','true','y','yes','on','1') THEN 1 WHEN lower(trim(" + v
-                        + ")) IN ('f','false','n','no','off','0') THEN 0 WHEN " + v + " IS NOT NULL THEN "
-                        + RaisedErrors.raise("22P02", "not a value of type boolean:", v) + " END");
-    }
-
-    private Expr uuid(Expr value) {
-        if (value.type() != null && !Types.isText(value.type())) {
-            throw impossible(value, PgType.UUID);
-        }
-        String hex = "[0-9a-fA-F]";
-        String pattern = hex.repeat(8) + ('-' + hex.repeat(4)).repeat(3) + '-' + hex.repeat(12);
-        return once(
-                value,
-                PgType.UUID,
-                v -> "CASE WHEN " + v + " GLOB '" + pattern + "' THEN lower(" + v + ") WHEN " + v + " IS NOT NULL THEN "
-                        + RaisedErrors.raise("22P02", "not a value of type uuid:", v) + " END");
-    }
-
-    private Expr json(Expr value, PgType type) {
-        if (value.type() == PgType.JSON || value.type() == PgType.JSONB) {
-            return value.typed(type);
-        } else if (value.type() != null && !Types.isText(value.type())) {
-            throw impossible(value, type);
-        }
-        return once(
-                value,
-                type,
-                v -> "CASE WHEN json_valid(" + v + ") THEN " + v + " WHEN " + v + " IS NOT NULL THEN "
-                        + RaisedErrors.raise("22P02", "not a value of type json:", v) + " END");
-    }
-
-    private static Expr shortened(Expr value, TypeName target) {
-        PgType type = target.type();
-        if (target.length() < 0) {
-            return value;
-        } else if (type == PgType.VARCHAR) {
-            return Expr.of("substr(" + value.sql() + ",1," + target.length() + ')', type, value);
-        } else if (type == PgType.BPCHAR) {
-            String spaces = SqlText.literal(" ".repeat(Math.min(target.length(), 1000)));
-            return Expr.of("substr(" + value.sql() + "||" + spaces + ",1," + target.length() + ')', type, value);
-        } else if (type == PgType.NUMERIC) {
-            int scale = Math.max(target.scale(), 0);
-            return Expr.of(
-                    scale == 0 ? "round(" + value.sql() + ')' : "round(" + value.sql() + ',' + scale + ')',
-                    type,
-                    value);
-        }
-        return value;
-    }
-
-    /** Uses a value several times in an expression. A long one is evaluated only once, unless it has an aggregate. */
-    static Expr once(Expr value, @Nullable PgType type, UnaryOperator<String> expression) {
-        String name = "`value " + Integer.toHexString(value.sql().hashCode()) + '`';
-        String sql = value.sql().length() <= MAX_REPEATED || value.has(Expr.AGGREGATE)
-                ? '(' + expression.apply(value.sql()) + ')'
-                : "(SELECT " + expression.apply(name) + " FROM (SELECT " + value.sql() + " AS " + name
-                        + " LIMIT 1) LIMIT 1)";
-        return Expr.of(sql, type, value);
-    }
-
-    /** Completes the result of arithmetic: an integer that SQLite has made a REAL is an error, and a decimal gets 15 digits. */
-    static Expr settled(Expr value) {
-        if (value.has(Expr.DECIMAL)) {
-            return once(
-                            value,
-                            value.type(),
-                            v -> "iif(typeof(" + v + ")='real',CAST(format('%.15g'," + v + ") AS NUMERIC)," + v + ')')
-                    .named(value.name());
-        } else if (!value.has(Expr.OVERFLOW)) {
+    /** Applies a length or precision. Only a cast, which has no column, may cut a text. */
+    private Expr limited(Expr value, int length, int scale, String column) {
+        if (length < 0) {
             return value;
         }
-        String error = RaisedErrors.raise("22003", "the result does not fit into type bigint");
-        return once(
-                        value,
-                        value.type(),
-                        v -> "CASE typeof(" + v + ") WHEN 'real' THEN " + error + " ELSE " + v + " END")
-                .named(value.name());
+        Calls calls = analysis.calls;
+        Expr size = Expr.of(length);
+        Expr limited =
+                switch (value.type()) {
+                    case VARCHAR ->
+                        column.isEmpty()
+                                ? calls.call("left", value, size)
+                                : calls.call("$fit", value, size, Expr.of(column));
+                    case BPCHAR -> calls.call("rpad", value, size);
+                    case NUMERIC -> calls.call("$fit", value, size, Expr.of(Math.max(scale, 0)));
+                    case TIMESTAMP, TIMESTAMPTZ, TIME -> length >= 6 ? value : calls.call("$fit", value, size);
+                    default -> {
+                        Errors.refuse(
+                                column.isEmpty(), "a length of " + value.type().typeName(), "leave it out");
+                        yield value;
+                    }
+                };
+        return limited.as(value.type());
     }
 
-    /** Checks that a condition is a boolean. */
-    Expr condition(Expr value, String clause) {
-        Expr condition = coerce(value, PgType.BOOL);
-        if (condition.type() != null && condition.type() != PgType.BOOL && !translation.catalog) {
+    /** Converts a value for a column, where PostgreSQL does that without a cast, to the form in which it is stored. */
+    Expr assigned(Expr value, Tables.Column column, SchemaTables.Declaration declaration) {
+        PgType type = Objects.requireNonNullElse(column.type(), UNKNOWN);
+        PgType from = Types.base(value.type());
+        boolean text = Types.base(type) == TEXT;
+        boolean related = Types.common(from, type) != null
+                || EnumSet.of(JSON, JSONB).containsAll(List.of(from, type))
+                || (type == TIME && Types.TIMES.contains(from));
+        if (!text && !related && !Types.mayHold(value, type)) {
             throw new PgException(
                     "42804",
-                    "argument of " + clause + " must be type boolean, not type "
-                            + condition.type().typeName() + "; compare it with a value");
+                    "column \"" + column.name() + "\" is of type " + type.typeName() + ", but the value is of type "
+                            + from.typeName() + "; cast the value");
         }
-        return condition;
+        // applications read times, durations and lists from text columns in the form in which they store them
+        boolean kept = text && (Types.TIMES.contains(from) || from == INTERVAL || Types.isArray(from));
+        Expr fitting = limited(
+                kept ? value.as(type) : to(value, type), declaration.length(), declaration.scale(), column.name());
+        return type == NUMERIC || type == JSONB || type == JSON
+                ? analysis.calls.call("$store", fitting, Expr.of(column.name()))
+                : fitting;
+    }
+
+    /** Converts a value to the type that a clause needs. */
+    Expr implicit(Expr value, PgType type, String clause) {
+        if (Types.common(value.type(), type) == null) {
+            throw new PgException(
+                    "42804",
+                    "argument of " + clause + " must be type " + type.typeName() + ", not type "
+                            + value.type().typeName());
+        }
+        return to(value, type);
+    }
+
+    /** Returns the type that the branches of CASE, COALESCE, UNION and the like have in common. */
+    PgType common(List<Expr> values, String sqlState) {
+        Expr widest = null;
+        for (Expr value : values) {
+            if (!(value instanceof Expr.Untyped)) {
+                widest = widest == null ? value : widest.as(common(widest, value, sqlState));
+            }
+        }
+        return widest == null ? TEXT : widest.type();
+    }
+
+    private PgType common(Expr first, Expr second, String sqlState) {
+        PgType common = Types.common(first.type(), second.type());
+        if (common != null) {
+            return common;
+        }
+        boolean held = Types.mayHold(first, second.type()) || Types.mayHold(second, first.type());
+        if (held && sqlState.equals("42883")) {
+            PgType type = (Types.base(first.type()) == TEXT ? second : first).type();
+            return type == DATE ? TIMESTAMP : type;
+        }
+        // some columns of the catalogue have a simpler type than in PostgreSQL
+        Errors.require(
+                !analysis.catalog.isEmpty(),
+                sqlState,
+                "types " + first.type().typeName() + " and " + second.type().typeName()
+                        + " do not match; cast one of the values");
+        return UNKNOWN;
+    }
+
+    List<Expr> unified(List<Expr> values) {
+        PgType type = common(values, "42804");
+        return Lists.map(values, value -> to(value, type));
+    }
+
+    /** Converts values that are compared with each other. */
+    List<Expr> compared(List<Expr> values) {
+        PgType common = common(values, "42883");
+        PgType literals = Types.base(common) == TEXT && common != BPCHAR ? TEXT : common;
+        List<Expr> typed = Lists.map(values, value -> value instanceof Expr.Untyped ? to(value, literals) : value);
+        // a UUID in a text column is found by its text, with the index
+        boolean text = common == BPCHAR || (common == UUID && typed.stream().anyMatch(value -> value.type() != UUID));
+        PgType type = text ? TEXT : common == FLOAT4 ? FLOAT8 : literals;
+        return Lists.map(typed, value -> Types.comparable(to(value, type)));
     }
 }

@@ -1,89 +1,70 @@
 package dev.corrosion.postgres.sql;
 
 import dev.corrosion.postgres.sql.CopyOptions.Format;
-import dev.corrosion.postgres.sql.FromParser.Relation;
 import dev.corrosion.postgres.sql.PgStatement.Kind;
 import dev.corrosion.postgres.sql.Tables.Column;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** COPY from and to the client. */
 final class CopyParser {
 
-    private final Translation translation;
+    private final Analysis analysis;
     private final TokenReader tokens;
     private final Map<String, String> options = new HashMap<>();
 
-    CopyParser(Translation translation) {
-        this.translation = translation;
-        this.tokens = translation.tokens;
+    CopyParser(TokenReader tokens, Analysis analysis) {
+        this.tokens = tokens;
+        this.analysis = analysis;
     }
 
-    PgStatement parse() {
+    Plan parse() {
         tokens.expect("copy");
+        QueryParser queries = new QueryParser(tokens);
         if (tokens.accept("(")) {
-            Query query = translation.queries.parse();
-            tokens.expect(")", "to");
-            requireClient("stdout");
-            List<Column> columns = query.columns();
-            return result(
-                    Kind.COPY_OUT,
-                    query.sql(),
-                    query.types(),
-                    columns == null
-                            ? List.of()
-                            : columns.stream().map(Column::name).toList());
+            return out(tokens.closed(queries.parse()));
         }
-        Relation table = translation.from.relation();
-        List<String> names = tokens.at("(") ? translation.queries.names() : List.of();
-        List<Column> known = table.columns();
-        List<Column> columns = new ArrayList<>();
-        for (String name : names) {
-            Column column = Scope.columnOf(new Scope.Source(table.name(), known, null), name);
-            if (known != null && column == null) {
-                throw new PgException(
-                        "42703", "column \"" + name + "\" of relation \"" + table.name() + "\" does not exist");
-            }
-            columns.add(column == null ? new Column(name, null, false, false) : column);
+        Syntax.Table table = queries.table(false);
+        List<String> names = tokens.names();
+        if (names.isEmpty()) {
+            names = new FromAnalyzer(analysis, new Scope(null))
+                    .addTable(table, table.name()).stream()
+                            .map(Column::name)
+                            .filter(name ->
+                                    !analysis.declaration(table.name(), name).generated())
+                            .toList();
         }
-        if (names.isEmpty() && known != null) {
-            columns.addAll(known);
+        Errors.refuse(names.isEmpty(), "COPY of unknown columns", "name them");
+        if (!tokens.accept("from")) {
+            return out(new Syntax.Select(
+                    Lists.map(names, name -> new Syntax.Item(new Syntax.Name(null, name), null)), table));
         }
-        String list = String.join(
-                ",", columns.stream().map(column -> SqlText.name(column.name())).toList());
-        List<String> copied = columns.stream().map(Column::name).toList();
-        if (tokens.accept("to")) {
-            requireClient("stdout");
-            return result(
-                    Kind.COPY_OUT,
-                    "SELECT " + (list.isEmpty() ? "*" : list) + " FROM " + table.sql(),
-                    types(columns),
-                    copied);
-        }
-        tokens.expect("from");
         requireClient("stdin");
-        if (columns.isEmpty()) {
-            throw new PgException("0A000", "COPY .. FROM STDIN needs the list of columns");
-        }
-        StringBuilder sql = new StringBuilder("INSERT INTO ")
-                .append(table.sql())
-                .append('(')
-                .append(list)
-                .append(") VALUES (");
-        for (int i = 1; i <= columns.size(); i++) {
-            sql.append(i == 1 ? "?" : ",?").append(i);
-        }
-        return result(Kind.COPY_IN, sql.append(')').toString(), types(columns), copied);
+        List<Syntax.Value> row = IntStream.rangeClosed(1, names.size())
+                .<Syntax.Value>mapToObj(Syntax.Parameter::new)
+                .toList();
+        PgStatement insert = analysis.plan(
+                        new Syntax.Insert(table, names, new Syntax.Values(List.of(row)), null, List.of()))
+                .statement();
+        return result(Kind.COPY_IN, insert.sql(), insert.parameters(), names);
     }
 
-    private static List<@Nullable PgType> types(List<Column> columns) {
-        return new Query("", columns).types();
+    private Plan out(Syntax.Statement query) {
+        tokens.expect("to");
+        requireClient("stdout");
+        Plan plan = analysis.plan(query);
+        PgStatement select = plan.statement();
+        Errors.refuse(
+                select.kind() != Kind.QUERY || !select.parameters().isEmpty(),
+                "COPY of this statement",
+                "copy a query of the node's tables, without parameters");
+        return result(Kind.COPY_OUT, select.sql(), select.columns(), plan.columnNames());
     }
 
     private void requireClient(String stream) {
@@ -92,8 +73,9 @@ final class CopyParser {
         }
     }
 
-    private PgStatement result(Kind kind, String sql, List<@Nullable PgType> types, List<String> columns) {
+    private Plan result(Kind kind, String sql, List<@Nullable PgType> types, List<String> columns) {
         readOptions();
+        tokens.expectEnd();
         boolean in = kind == Kind.COPY_IN;
         String name = options.getOrDefault("format", "text").toUpperCase(Locale.ROOT);
         if (!name.equals("TEXT") && !name.equals("CSV") && !name.equals("BINARY")) {
@@ -114,7 +96,9 @@ final class CopyParser {
                 quote,
                 character("escape", quote),
                 columns);
-        return new PgStatement(kind, sql, null, in ? types : List.of(), in ? List.of() : types, "COPY", copy, false);
+        return analysis.plan(
+                new PgStatement(kind, sql, null, in ? types : List.of(), in ? List.of() : types, "COPY", copy, false),
+                in ? List.of() : columns);
     }
 
     private char character(String option, char otherwise) {

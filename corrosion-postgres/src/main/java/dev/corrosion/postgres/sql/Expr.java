@@ -1,122 +1,187 @@
 package dev.corrosion.postgres.sql;
 
-import dev.corrosion.postgres.type.Interval;
-import dev.corrosion.postgres.type.PgException;
+import static dev.corrosion.postgres.type.PgType.BOOL;
+import static dev.corrosion.postgres.type.PgType.INT4;
+import static dev.corrosion.postgres.type.PgType.TEXT;
+import static dev.corrosion.postgres.type.PgType.UNKNOWN;
+
 import dev.corrosion.postgres.type.PgType;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Expression, translated.
- *
- * @param sql text for SQLite that can be an operand without further parentheses
- * @param type type as in PostgreSQL; null if the text does not tell it
- * @param name name of the result column if nothing else names it
- * @param flags sum of the constants below
- * @param detail what is known beyond the type
- */
-record Expr(
-        String sql,
-        @Nullable PgType type,
-        String name,
-        int flags,
-        @Nullable Detail detail) {
+/** Expression of the typed tree: names are resolved, and each conversion is a node. Equal nodes have equal values. */
+sealed interface Expr {
+    /** Returns {@code UNKNOWN} if only the values tell the type, as in a column that is declared without one. */
+    PgType type();
 
-    /** Name of result columns that have none. */
-    static final String UNNAMED = "?column?";
+    default List<Expr> parts() {
+        return List.of();
+    }
 
-    /** Has an aggregate or window function, which must not move into a subquery. */
-    static final int AGGREGATE = 1;
-
-    /** Reads a column. */
-    static final int COLUMNS = 2;
-
-    /** Integer arithmetic, whose result SQLite turns into a REAL when it overflows. */
-    static final int OVERFLOW = 4;
-
-    /** Decimal arithmetic, which SQLite does in binary floating point, so that 0.1 + 0.2 has to be rounded. */
-    static final int DECIMAL = 8;
-
-    /** Its name is only that of a type or of CASE, which the name of a part of it may replace. */
-    static final int WEAK_NAME = 16;
-
-    /** Longest text of an expression, since some translations repeat their operands. */
-    private static final int MAX_LENGTH = 32 << 20;
-
-    /** What is known about some expressions. */
-    sealed interface Detail {}
-
-    /** Text in quotes, whose type depends on its use. */
-    record Literal(String text) implements Detail {}
-
-    /** Constant of a known type, as SQLite stores it. */
-    record Constant(Object value) implements Detail {}
-
-    /** Number in the statement. */
-    record Digits(String text) implements Detail {}
-
-    /** Parameter without a type yet. */
-    record Parameter(int number) implements Detail {}
-
-    record Null() implements Detail {}
-
-    /** A column as such, which SQLite can find with an index. */
-    record Column(boolean notNull) implements Detail {}
-
-    /** Constant length of time. */
-    record Length(Interval interval) implements Detail {}
-
-    /** Difference of two times. The text is the number of seconds. */
-    record Seconds(String sql) implements Detail {}
-
-    /** {@code ROW(..)}. */
-    record Row(List<Expr> items) implements Detail {}
-
-    /** {@code ARRAY[..]}. */
-    record Array(List<Expr> items) implements Detail {}
-
-    static Expr of(String sql, @Nullable PgType type, Expr... parts) {
-        if (sql.length() > MAX_LENGTH) {
-            throw new PgException("54001", "the statement is too complex");
+    /** Looks at this node and all below it, except inside of subqueries. */
+    default boolean contains(Predicate<Expr> test) {
+        for (Expr part : parts()) {
+            if (part.contains(test)) {
+                return true;
+            }
         }
-        int flags = 0;
-        for (Expr part : parts) {
-            flags |= part.flags;
+        return test.test(this);
+    }
+
+    /** Returns the same value with another type that has the same form in SQLite. */
+    default Expr as(PgType other) {
+        return other == type() ? this : Op.RELABEL.of(other, plain());
+    }
+
+    /** Undoes {@link #as}. */
+    default Expr plain() {
+        return is(Op.RELABEL) ? parts().get(0) : this;
+    }
+
+    /** Returns the value in the form in which it is stored. */
+    default Expr raw() {
+        return plain() instanceof Stored stored ? stored.value().plain() : plain();
+    }
+
+    default boolean is(Op op) {
+        return this instanceof Operation operation && operation.op() == op;
+    }
+
+    static Expr of(String text) {
+        return new Constant(text, TEXT);
+    }
+
+    static Expr of(long number) {
+        return new Constant(number, INT4);
+    }
+
+    /** Literal, or parameter if the number is positive, that still waits for the type of its context. */
+    record Untyped(@Nullable String text, int parameter) implements Expr {
+        @Override
+        public PgType type() {
+            return UNKNOWN;
         }
-        return new Expr(sql, type, UNNAMED, flags & ~(OVERFLOW | DECIMAL | WEAK_NAME), null);
     }
 
-    static Expr of(String sql, @Nullable PgType type, List<Expr> parts) {
-        return of(sql, type, parts.toArray(new Expr[0]));
+    /** All columns, for a translator that does not know the tables. */
+    record Star(@Nullable String source) implements Expr {
+        @Override
+        public PgType type() {
+            return UNKNOWN;
+        }
     }
 
-    Expr named(String newName) {
-        return new Expr(sql, type, newName, flags, detail);
+    record Constant(@Nullable Object value, PgType type) implements Expr {}
+
+    record Parameter(int number, PgType type) implements Expr {}
+
+    /** Column of a source, whose name is unique in the statement. */
+    record Column(String source, String name, PgType type, boolean notNull, boolean indexed) implements Expr {
+        Column(String source, String name, PgType type) {
+            this(source, name, type, false, false);
+        }
     }
 
-    Expr typed(@Nullable PgType newType) {
-        return new Expr(sql, newType, name, flags, detail);
+    /** Value in any form that applications store, brought to that of {@link Values}. A negative scale is none. */
+    record Stored(Expr value, PgType type, int scale) implements Expr {
+        static Expr of(Expr value, int scale) {
+            return Types.hasForms(value.type()) ? new Stored(value, value.type(), scale) : value;
+        }
+
+        @Override
+        public List<Expr> parts() {
+            return List.of(value);
+        }
     }
 
-    Expr with(int flag) {
-        return new Expr(sql, type, name, flags | flag, detail);
+    /** Operator, function or cast from {@link Routines}. */
+    record Call(Routine routine, List<Expr> parts) implements Expr {
+        @Override
+        public PgType type() {
+            return routine.result();
+        }
     }
 
-    Expr with(Detail newDetail) {
-        return new Expr(sql, type, name, flags, newDetail);
+    /** Function that only the connection of the catalogue has. */
+    record CatalogCall(String name, PgType type, List<Expr> parts) implements Expr {}
+
+    /** Comparison of two values or rows of the same type. */
+    record Comparison(String operator, Expr left, Expr right) implements Expr {
+        @Override
+        public PgType type() {
+            return BOOL;
+        }
+
+        @Override
+        public List<Expr> parts() {
+            return List.of(left, right);
+        }
     }
 
-    boolean has(int flag) {
-        return (flags & flag) != 0;
+    /** Constructs that exist for all types. */
+    enum Op {
+        RELABEL,
+        AND,
+        OR,
+        NOT,
+        IS_NULL,
+        NOT_NULL,
+        ROW,
+        COALESCE,
+        NULLIF,
+        /** A value and a list. */
+        IN,
+        /** A value or row, and a subquery. */
+        IN_QUERY,
+        /** A value and an array. */
+        IN_ARRAY,
+        /** An optional subject, pairs of a test and a result, and the result of ELSE. */
+        CASE;
+
+        Expr of(PgType type, Expr... parts) {
+            return of(type, List.of(parts));
+        }
+
+        Expr of(PgType type, List<Expr> parts) {
+            return new Operation(this, type, parts);
+        }
     }
 
-    /** Returns whether this is a text in quotes whose type depends on its use. */
-    boolean isLiteral() {
-        return detail instanceof Literal;
+    record Operation(Op op, PgType type, List<Expr> parts) implements Expr {}
+
+    /** The parts are the columns of outer queries that it uses. */
+    record Subquery(Syntax.Use use, Query query, PgType type, List<Expr> parts) implements Expr {}
+
+    /** Aggregate or window function, by its name in SQLite. */
+    record Aggregate(
+            String name,
+            PgType type,
+            List<Expr> arguments,
+            boolean distinct,
+            List<Order> order,
+            @Nullable Expr filter,
+            @Nullable Window window)
+            implements Expr {
+        @Override
+        public List<Expr> parts() {
+            List<Expr> parts = Lists.concat(arguments, Lists.map(order, Order::value));
+            parts.addAll(Lists.optional(filter));
+            if (window != null) {
+                parts.addAll(window.partition());
+                parts.addAll(Lists.map(window.order(), Order::value));
+            }
+            return parts;
+        }
     }
 
-    /** Returns whether its type depends on its use. */
-    boolean isUntyped() {
-        return detail instanceof Literal || detail instanceof Parameter || detail instanceof Null;
-    }
+    record Order(Expr value, boolean descending, boolean nullsFirst) {}
+
+    /** Start and end are the offsets of the frame's bounds. */
+    record Window(
+            List<Expr> partition,
+            List<Order> order,
+            Syntax.@Nullable Frame frame,
+            @Nullable Expr start,
+            @Nullable Expr end) {}
 }

@@ -37,10 +37,6 @@ public record PgStatement(
         this(kind, sql, value, parameters, columns, tag, null, false);
     }
 
-    PgStatement withSql(String text) {
-        return new PgStatement(kind, text, value, parameters, columns, tag, copy, local);
-    }
-
     /** What a statement does. */
     public enum Kind {
         /** Reads tables of the node. */

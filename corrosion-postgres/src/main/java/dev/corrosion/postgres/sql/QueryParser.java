@@ -1,25 +1,28 @@
 package dev.corrosion.postgres.sql;
 
-import dev.corrosion.postgres.sql.DistinctOn.Order;
-import dev.corrosion.postgres.sql.Tables.Column;
-import dev.corrosion.postgres.type.PgException;
-import dev.corrosion.postgres.type.PgType;
-import java.util.ArrayList;
+import dev.corrosion.postgres.sql.Syntax.From;
+import dev.corrosion.postgres.sql.Syntax.Side;
+import dev.corrosion.postgres.sql.Syntax.Statement;
+import dev.corrosion.postgres.sql.Syntax.Value;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 
-/** Queries: WITH, UNION and the like, VALUES, ORDER BY and LIMIT. */
+/** Reads queries with all their clauses. */
 final class QueryParser {
+    private static final Set<String> AFTER_QUERY =
+            TokenReader.words(") union intersect except order limit offset fetch");
 
-    private final Translation translation;
+    final ExpressionParser expressions;
     private final TokenReader tokens;
-    private final SelectParser selects;
+    private boolean nowait;
 
-    QueryParser(Translation translation) {
-        this.translation = translation;
-        this.tokens = translation.tokens;
-        this.selects = new SelectParser(translation);
+    QueryParser(TokenReader tokens) {
+        this.tokens = tokens;
+        this.expressions = new ExpressionParser(tokens, this);
     }
 
     /** Returns whether a query follows and not an expression, which may also begin with a query in parentheses. */
@@ -29,339 +32,258 @@ final class QueryParser {
             ahead++;
         }
         Token first = tokens.peek(ahead);
-        if (!first.is("select") && !first.is("with") && !first.is("values")) {
+        if (!first.is("select") && !first.is("with") && !first.is("values") && !first.is("table")) {
             return false;
         }
-        for (int depth = ahead; depth > 0; ahead++) {
-            Token token = tokens.peek(ahead);
-            if (token.kind() == Token.Kind.END) {
-                return true;
+        int open = ahead;
+        for (int depth = open; open > 0 && tokens.peek(ahead).kind() != Token.Kind.END; ahead++) {
+            depth += tokens.peek(ahead).is("(") ? 1 : tokens.peek(ahead).is(")") ? -1 : 0;
+            if (depth < open && !AFTER_QUERY.contains(tokens.peek(ahead + 1).text())) {
+                return false;
             }
-            depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
-            if (depth == 0) {
-                Token after = tokens.peek(ahead + 1);
-                return after.is(")")
-                        || after.is("union")
-                        || after.is("intersect")
-                        || after.is("except")
-                        || after.is("order")
-                        || after.is("limit")
-                        || after.is("offset")
-                        || after.is("fetch")
-                        || after.kind() == Token.Kind.END;
-            }
+            open = Math.min(open, depth);
         }
         return true;
     }
 
-    /** Reads a query inside of another one, whose columns it can use. */
-    Query subquery() {
-        return parse();
-    }
-
-    /** Reads a query in FROM, which can use the columns of outer queries but not those of its neighbours. */
-    Query derivedTable(@Nullable Scope visible) {
-        Scope outer = translation.scope();
-        translation.enter(visible == null ? new Scope(null) : visible);
-        Query query = parse();
-        translation.enter(outer);
-        return query;
-    }
-
-    /** Reads a query with all its clauses. */
-    Query parse() {
-        translation.descend();
-        List<@Nullable PgType> expected = translation.takeExpected();
-        Scope outer = translation.scope();
-        int names = translation.from.tableNames();
-        String with = tokens.at("with") ? with() : "";
-        Part body = union(outer, expected);
-        StringBuilder sql = new StringBuilder(with).append(body.sql);
-        if (tokens.at("order")) {
-            sql.append(orderBy(body.columns));
+    /** Reads a query or a write. */
+    Statement parse() {
+        tokens.descend();
+        Statement statement;
+        if (tokens.accept("with")) {
+            statement = new Syntax.With(tokens.accept("recursive"), tokens.list(this::common), parse());
+        } else if (tokens.atAny("insert", "update", "delete")) {
+            statement = new WriteParser(tokens, this).parse();
+        } else {
+            statement = sorted(combined(() -> combined(this::operand, "intersect"), "union", "except"));
         }
-        sql.append(limit());
-        skipLocks();
-        translation.from.forgetTables(names);
-        translation.enter(outer);
-        translation.ascend();
-        return new Query(sql.toString(), body.columns);
+        tokens.ascend();
+        return statement;
     }
 
-    /**
-     * Operand of UNION.
-     *
-     * @param compound whether it must become a subquery to be the right operand
-     */
-    private record Part(String sql, @Nullable List<Column> columns, boolean compound) {}
-
-    String with() {
-        tokens.expect("with");
-        boolean recursive = tokens.accept("recursive");
-        List<String> parts = new ArrayList<>();
-        do {
-            String name = tokens.name();
-            List<String> names = tokens.at("(") ? names() : List.of();
-            tokens.expect("as");
-            String hint = tokens.accept("materialized")
-                    ? "MATERIALIZED "
-                    : tokens.accept("not", "materialized") ? "NOT MATERIALIZED " : "";
-            tokens.expect("(");
-            if (tokens.atAny("insert", "update", "delete", "merge")) {
-                throw new PgException(
-                        "0A000", "WITH cannot change rows; send the statements one after the other, in a transaction");
-            }
-            if (recursive) {
-                translation.from.nameTable(name, null);
-            }
-            Query query = derivedTable(translation.scope());
-            tokens.expect(")");
-            if (tokens.atAny("search", "cycle")) {
-                throw new PgException("0A000", "SEARCH and CYCLE are not supported");
-            }
-            translation.from.nameTable(name, renamed(query.columns(), names));
-            String columns = names.isEmpty()
-                    ? ""
-                    : '(' + String.join(",", names.stream().map(SqlText::name).toList()) + ')';
-            parts.add(SqlText.name(name) + columns + " AS " + hint + '(' + query.sql() + ')');
-        } while (tokens.accept(","));
-        return (recursive ? "WITH RECURSIVE " : "WITH ") + String.join(",", parts) + ' ';
-    }
-
-    static @Nullable List<Column> renamed(@Nullable List<Column> columns, List<String> names) {
-        if (columns == null || names.isEmpty()) {
-            return columns;
-        }
-        List<Column> renamed = new ArrayList<>();
-        for (int i = 0; i < columns.size(); i++) {
-            Column column = columns.get(i);
-            String name = i < names.size() ? names.get(i) : column.name();
-            renamed.add(new Column(name, column.type(), column.notNull(), false));
-        }
-        return renamed;
-    }
-
-    /** Reads names in parentheses. */
-    List<String> names() {
+    private Syntax.Common common() {
+        Syntax.Alias alias = new Syntax.Alias(tokens.name(), tokens.names());
+        tokens.expect("as");
+        boolean materialized = !tokens.accept("not", "materialized") && tokens.accept("materialized");
         tokens.expect("(");
-        List<String> names = new ArrayList<>();
-        do {
-            names.add(tokens.name());
-        } while (tokens.accept(","));
-        tokens.expect(")");
-        return names;
+        Statement query = tokens.closed(parse());
+        Errors.refuse(tokens.atAny("search", "cycle"), "SEARCH or CYCLE", "keep the path in a column");
+        return new Syntax.Common(alias, materialized, query);
     }
 
-    /** Reads a query up to ORDER BY, which sees the columns of the last SELECT. */
-    private Part union(Scope outer, List<@Nullable PgType> expected) {
-        Part left = intersect(outer, expected);
-        while (tokens.atAny("union", "except")) {
-            String operator = tokens.next().text();
-            boolean all = all(operator);
-            left = combine(left, operator, all, intersect(outer, expected));
+    private Statement combined(Supplier<Statement> operand, String... operators) {
+        Statement left = operand.get();
+        while (tokens.atAny(operators)) {
+            String operator = tokens.name().toUpperCase(Locale.ROOT);
+            boolean all = !tokens.accept("distinct") && tokens.accept("all");
+            Errors.refuse(all && !operator.equals("UNION"), operator + " ALL", "use EXISTS");
+            left = new Syntax.SetOperation(operator, all, left, operand.get());
         }
         return left;
     }
 
-    private Part intersect(Scope outer, List<@Nullable PgType> expected) {
-        Part left = operand(outer, expected);
-        while (tokens.accept("intersect")) {
-            left = combine(left, "intersect", all("intersect"), operand(outer, expected));
-        }
-        return left;
+    private Statement operand() {
+        return switch (tokens.oneOf("(", "values", "table", "select")) {
+            case "(" -> tokens.closed(parse());
+            case "values" -> new Syntax.Values(tokens.list(this::row));
+            case "table" -> Syntax.Select.all(table(false));
+            default -> select();
+        };
     }
 
-    private boolean all(String operator) {
-        boolean all = tokens.accept("all");
-        if (all && !operator.equals("union")) {
-            throw new PgException("0A000", operator.toUpperCase(Locale.ROOT) + " ALL is not supported");
-        } else if (!all) {
-            tokens.accept("distinct");
-        }
-        return all;
+    private List<Value> row() {
+        tokens.expect("(");
+        return tokens.closed(expressions.list());
     }
 
-    private static Part combine(Part left, String operator, boolean all, Part right) {
-        String second = right.compound ? "SELECT * FROM (" + right.sql + ')' : right.sql;
-        String word = ' ' + operator.toUpperCase(Locale.ROOT) + (all ? " ALL " : " ");
-        return new Part(left.sql + word + second, common(left.columns, right.columns), true);
+    private Statement select() {
+        List<Value> on = tokens.accept("distinct", "on") ? row() : List.of();
+        boolean distinct = on.isEmpty() && !tokens.accept("all") && tokens.accept("distinct");
+        List<Syntax.Item> items = tokens.isAtEnd() || tokens.atAny("from", "where") ? List.of() : items();
+        Errors.refuse(tokens.at("into"), "SELECT INTO", "declare the table in a schema file");
+        From from = tokens.accept("from") ? from() : null;
+        Value where = expressions.after("where");
+        List<Value> groups = tokens.accept("group", "by") ? tokens.list(this::group) : List.of();
+        Value having = expressions.after("having");
+        Map<String, Syntax.Window> windows = new LinkedHashMap<>();
+        while (tokens.accept(windows.isEmpty() ? "window" : ",")) {
+            String name = tokens.name();
+            tokens.expect("as");
+            Errors.require(windows.put(name, window()) == null, "42P20", "window " + name + " is defined twice");
+        }
+        return new Syntax.Select(distinct, on, items, from, where, groups, having, windows);
     }
 
-    private static @Nullable List<Column> common(@Nullable List<Column> left, @Nullable List<Column> right) {
-        if (left == null || right == null) {
-            return null;
-        } else if (left.size() != right.size()) {
-            throw new PgException(
-                    "42601", "each UNION, INTERSECT or EXCEPT query must have the same number of columns");
-        }
-        List<Column> common = new ArrayList<>();
-        for (int i = 0; i < left.size(); i++) {
-            PgType type = Types.common(List.of(
-                    Expr.of("", left.get(i).type()), Expr.of("", right.get(i).type())));
-            common.add(new Column(left.get(i).name(), type, false, false));
-        }
-        return common;
+    private Value group() {
+        Errors.refuse(
+                tokens.at("grouping", "sets")
+                        || tokens.at("rollup", "(")
+                        || tokens.at("cube", "(")
+                        || tokens.at("(", ")"),
+                "GROUPING SETS, ROLLUP or CUBE",
+                "use UNION ALL");
+        return expressions.parse();
     }
 
-    private Part operand(Scope outer, List<@Nullable PgType> expected) {
-        translation.enter(outer);
-        translation.expect(expected);
-        if (tokens.accept("(")) {
-            Query query = parse();
-            tokens.expect(")");
-            return new Part("SELECT * FROM (" + query.sql() + ')', query.columns(), false);
-        } else if (tokens.at("values")) {
-            Query values = selects.values();
-            return new Part(values.sql(), values.columns(), false);
-        } else if (tokens.accept("table")) {
-            Scope scope = new Scope(null);
-            String table = translation.from.table(scope);
-            return new Part("SELECT * FROM " + table, scope.sources().get(0).columns(), false);
-        }
-        Query select = selects.parse();
-        return new Part(select.sql(), select.columns(), false);
+    List<Syntax.Item> items() {
+        return tokens.list(() -> new Syntax.Item(expressions.parse(), atAlias() ? tokens.name() : null));
     }
 
-    /**
-     * Reads ORDER BY.
-     *
-     * @param output result columns, which names and numbers may mean; null if there are none
-     */
-    String orderBy(@Nullable List<Column> output) {
-        List<String> terms = new ArrayList<>();
-        tokens.expect("order", "by");
-        do {
-            Expr term =
-                    isOutputName(output) ? Expr.of(SqlText.name(tokens.name()), null) : translation.expressions.parse();
-            terms.add(term.sql() + direction(term));
-        } while (tokens.accept(","));
-        return " ORDER BY " + String.join(",", terms);
+    private boolean atAlias() {
+        return tokens.accept("as") || (tokens.peek().isName() && !tokens.atReserved());
     }
 
-    /** Reads ORDER BY and replaces names and numbers of results by their expressions. */
-    List<Order> orders(SelectParser.Results results) {
-        List<Order> orders = new ArrayList<>();
-        tokens.expect("order", "by");
-        do {
-            int index = -1;
-            List<Column> output = results.columns();
-            for (int i = 0; output != null && isOutputName(output) && i < output.size() && index < 0; i++) {
-                index = output.get(i).name().equalsIgnoreCase(tokens.peek().text()) ? i : -1;
-            }
-            if (index < 0 && tokens.peek().text().matches("\\d{1,4}")) {
-                index = Integer.parseInt(tokens.peek().text()) - 1;
-            }
-            boolean found = index >= 0 && index < results.expressions().size();
-            Expr term = found ? Expr.of(results.expressions().get(index), null) : translation.expressions.parse();
-            if (found) {
-                tokens.next();
-            }
-            orders.add(new Order(term.sql(), direction(term)));
-        } while (tokens.accept(","));
-        return orders;
+    private Syntax.Alias alias(String otherwise) {
+        return atAlias() ? new Syntax.Alias(tokens.name(), tokens.names()) : new Syntax.Alias(otherwise, List.of());
     }
 
-    /** Reads the direction. Nulls are greater than all values in PostgreSQL and smaller in SQLite. */
-    private String direction(Expr term) {
-        if (tokens.at("using")) {
-            throw new PgException("0A000", "ORDER BY .. USING is not supported; use ASC or DESC");
-        }
-        boolean descending = tokens.accept("desc");
-        if (!descending) {
-            tokens.accept("asc");
-        }
-        boolean nullsFirst = descending;
-        if (tokens.accept("nulls")) {
-            nullsFirst = tokens.accept("first");
-            if (!nullsFirst) {
-                tokens.expect("last");
-            }
-        }
-        boolean notNull = term.detail() instanceof Expr.Column column && column.notNull();
-        return (descending ? " DESC" : "") + (notNull ? "" : nullsFirst ? " NULLS FIRST" : " NULLS LAST");
-    }
-
-    /** Returns whether only the name of a result column follows. */
-    boolean isOutputName(@Nullable List<Column> output) {
-        if (output == null || !tokens.peek().isName()) {
-            return false;
-        }
-        Token after = tokens.peek(1);
-        boolean alone =
-                after.is(",") || after.is(")") || after.kind() == Token.Kind.WORD || after.kind() == Token.Kind.END;
-        return alone
-                && output.stream().anyMatch(column -> column.name()
-                        .equalsIgnoreCase(tokens.peek().text()));
-    }
-
-    private String limit() {
-        String limit = null;
-        String offset = null;
+    private Statement sorted(Statement query) {
+        List<Syntax.Order> order = order();
+        boolean locks = locks();
+        Value limit = null;
+        Value offset = null;
         while (true) {
-            if (tokens.accept("limit")) {
-                limit = tokens.accept("all") ? "-1" : count("LIMIT");
-            } else if (tokens.accept("offset")) {
-                offset = count("OFFSET");
-                if (!tokens.accept("rows")) {
-                    tokens.accept("row");
-                }
-            } else if (tokens.accept("fetch")) {
-                if (!tokens.accept("first")) {
-                    tokens.expect("next");
-                }
-                limit = tokens.atAny("row", "rows") ? "1" : count("LIMIT");
-                if (!tokens.accept("rows")) {
-                    tokens.expect("row");
-                }
-                if (!tokens.accept("only")) {
-                    throw new PgException(
-                            "0A000", "FETCH FIRST .. WITH TIES is not supported; use rank() in a subquery");
-                }
+            if (limit == null && tokens.accept("limit")) {
+                limit = tokens.accept("all") ? new Syntax.Literal(null) : expressions.parse();
+            } else if (offset == null && tokens.accept("offset")) {
+                offset = expressions.parse();
+                tokens.accept(tokens.at("row") ? "row" : "rows");
+            } else if (limit == null && tokens.accept("fetch")) {
+                tokens.oneOf("first", "next");
+                limit = tokens.atAny("row", "rows") ? new Syntax.Digits("1") : expressions.parse();
+                tokens.oneOf("row", "rows");
+                Errors.refuse(!tokens.accept("only"), "WITH TIES", "use rank() in a subquery");
             } else {
                 break;
             }
         }
-        return limit == null && offset == null
-                ? ""
-                : " LIMIT " + (limit == null ? "-1" : limit) + (offset == null ? "" : " OFFSET " + offset);
+        locks |= locks();
+        return order.isEmpty() && limit == null && offset == null && !locks
+                ? query
+                : new Syntax.Sorted(query, order, limit, offset, locks, nowait);
     }
 
-    /** SQLite takes a negative number for no limit, and refuses null. */
-    private String count(String clause) {
-        Expr count = translation.casts.coerce(translation.expressions.parse(), PgType.INT8);
-        if (count.detail() instanceof Expr.Digits digits && !digits.text().startsWith("-")) {
-            return count.sql();
-        }
-        String none = clause.equals("LIMIT") ? "-1" : "0";
-        String negative =
-                RaisedErrors.raise(clause.equals("LIMIT") ? "2201W" : "2201X", clause + " must not be negative");
-        return "CASE WHEN " + count.sql() + "<0 THEN " + negative + " ELSE coalesce(" + count.sql() + ',' + none
-                + ") END";
-    }
-
-    /** Only one transaction of a node writes at a time, so that rows need no locks. */
-    private void skipLocks() {
-        while (tokens.accept("for")) {
-            if (tokens.accept("no")) {
-                tokens.expect("key", "update");
-            } else if (tokens.accept("key")) {
-                tokens.expect("share");
-            } else if (!tokens.accept("update") && !tokens.accept("share")) {
-                tokens.expect("read", "only");
-            }
+    private boolean locks() {
+        boolean locks = false;
+        while (!tokens.accept("for", "read", "only") && tokens.accept("for")) {
+            locks = true;
+            tokens.oneOf("update", "share", "no key update", "key share");
             if (tokens.accept("of")) {
-                do {
-                    tokens.name();
-                } while (tokens.accept(","));
+                tokens.list(tokens::name);
             }
-            if (!tokens.accept("nowait")) {
-                tokens.accept("skip", "locked");
-            }
+            nowait |= !tokens.accept("skip", "locked") && tokens.accept("nowait");
         }
+        return locks;
     }
 
-    /** Reads a window in parentheses. */
-    String window() {
-        return selects.window();
+    /** Reads ORDER BY, if it follows. */
+    List<Syntax.Order> order() {
+        return tokens.accept("order", "by") ? tokens.list(this::term) : List.of();
+    }
+
+    private Syntax.Order term() {
+        Value value = expressions.parse();
+        Errors.refuse(tokens.at("using"), "ORDER BY .. USING", "use ASC or DESC");
+        boolean descending = !tokens.accept("asc") && tokens.accept("desc");
+        boolean nullsFirst =
+                tokens.accept("nulls") ? tokens.oneOf("first", "last").equals("first") : descending;
+        return new Syntax.Order(value, descending, nullsFirst);
+    }
+
+    Syntax.Window window() {
+        if (!tokens.accept("(")) {
+            return new Syntax.Window(tokens.name(), List.of(), List.of(), null);
+        }
+        String base = tokens.atAny("partition", "order", "rows", "range", "groups", ")") ? null : tokens.name();
+        List<Value> partition = tokens.accept("partition", "by") ? expressions.list() : List.of();
+        return tokens.closed(new Syntax.Window(base, partition, order(), tokens.at(")") ? null : frame()));
+    }
+
+    private Syntax.Frame frame() {
+        String unit = tokens.oneOf("rows", "range", "groups");
+        boolean between = tokens.accept("between");
+        Syntax.Bound start = bound();
+        Syntax.Bound end = new Syntax.Bound(null, "current row");
+        if (between) {
+            tokens.expect("and");
+            end = bound();
+        }
+        String exclusion = tokens.accept("exclude") ? tokens.oneOf("current row", "group", "ties", "no others") : "";
+        return new Syntax.Frame(unit, start, end, exclusion);
+    }
+
+    private Syntax.Bound bound() {
+        return tokens.atAny("current", "unbounded")
+                ? new Syntax.Bound(null, tokens.oneOf("current row", "unbounded preceding", "unbounded following"))
+                : new Syntax.Bound(expressions.parse(), tokens.oneOf("preceding", "following"));
+    }
+
+    From from() {
+        From from = joined();
+        while (tokens.accept(",")) {
+            from = new Syntax.Join(Side.INNER, from, joined(), null, List.of(), false);
+        }
+        return from;
+    }
+
+    private From joined() {
+        tokens.descend();
+        From left = source();
+        while (tokens.atAny("natural", "cross", "join", "inner", "left", "right", "full")) {
+            boolean natural = tokens.accept("natural");
+            boolean plain = natural || tokens.accept("cross");
+            Side side = tokens.at("join")
+                    ? Side.INNER
+                    : Side.valueOf(
+                            tokens.oneOf("inner", "left", "right", "full").toUpperCase(Locale.ROOT));
+            tokens.oneOf("join", "outer join");
+            From right = plain ? source() : joined();
+            Value on = plain ? null : expressions.after("on");
+            List<String> using = List.of();
+            if (!plain && on == null) {
+                tokens.expect("using", "(");
+                using = tokens.closed(tokens.list(tokens::name));
+            }
+            left = new Syntax.Join(side, left, right, on, using, natural);
+        }
+        tokens.ascend();
+        return left;
+    }
+
+    private From source() {
+        Errors.refuse(
+                tokens.accept("lateral") && tokens.at("("),
+                "LATERAL with a subquery",
+                "use a subquery in the results or a window function");
+        Errors.refuse(tokens.at("rows", "from"), "ROWS FROM", "join the functions");
+        if (tokens.accept("(")) {
+            if (isNext()) {
+                return new Syntax.Derived(tokens.closed(parse()), alias(""));
+            }
+            From join = tokens.closed(joined());
+            Errors.refuse(atAlias(), "an alias of a join", "use a subquery");
+            return join;
+        } else if (!tokens.peek(tokens.peek(1).is(".") ? 3 : 1).is("(")) {
+            return table(true);
+        } else if (expressions.parse() instanceof Syntax.Call call) {
+            return new Syntax.Rows(call, tokens.accept("with", "ordinality"), alias(call.name()));
+        }
+        throw tokens.unexpected();
+    }
+
+    /** Reads the name of a table, with or without a schema. */
+    Syntax.Table table(boolean aliased) {
+        tokens.accept("only");
+        String schema = null;
+        String name = tokens.name();
+        while (tokens.accept(".")) {
+            schema = name;
+            name = tokens.name();
+        }
+        tokens.accept("*");
+        Syntax.Alias alias =
+                aliased ? alias(name) : new Syntax.Alias(tokens.accept("as") ? tokens.name() : name, List.of());
+        Errors.refuse(tokens.at("tablesample"), "TABLESAMPLE", "use ORDER BY random() LIMIT");
+        return new Syntax.Table(schema, name, alias);
     }
 }

@@ -13,7 +13,7 @@ public final class RaisedErrors {
 
     private static final String PREFIX = "pg:";
     private static final Pattern RAISED =
-            Pattern.compile("JSON path[^']*'" + PREFIX + "([0-9A-Z]{5}):(.*)'", Pattern.DOTALL);
+            Pattern.compile("(?:JSON path|raised)[^']*'" + PREFIX + "([0-9A-Z]{5}):(.*)'", Pattern.DOTALL);
 
     private RaisedErrors() {}
 
@@ -22,10 +22,9 @@ public final class RaisedErrors {
         return "json_extract('null'," + SqlText.literal(PREFIX + sqlState + ':' + message) + ')';
     }
 
-    /** Returns an expression that fails and shows a value after the message. */
-    static String raise(String sqlState, String message, String shown) {
-        return "json_extract('null'," + SqlText.literal(PREFIX + sqlState + ':' + message + " \"") + "||substr(" + shown
-                + ",1,100)||'\"')";
+    /** Returns the message with which a function in Java fails. */
+    static String message(String sqlState, RuntimeException cause) {
+        return "raised " + SqlText.literal(PREFIX + sqlState + ':' + cause.getMessage());
     }
 
     /**

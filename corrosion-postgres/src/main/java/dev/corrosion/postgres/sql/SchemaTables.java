@@ -7,23 +7,38 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Tables and views that a database had when this object was created. */
 public final class SchemaTables implements Tables {
 
-    private static final String COLUMNS = "SELECT s.name, c.name, c.type, c.\"notnull\", c.pk FROM sqlite_schema s,"
-            + " pragma_table_xinfo(s.name) c WHERE s.type IN ('table', 'view') AND c.hidden <> 1 ORDER BY s.name, c.cid";
+    private static final String COLUMNS = """
+            SELECT s.name, c.name, c.type, c."notnull", c.pk, s.type = 'view', c.hidden > 1, s.type = 'view' OR EXISTS (
+              SELECT 1 FROM pragma_index_list(s.name) i, pragma_index_info(i.name) k WHERE k.name = c.name)
+            FROM sqlite_schema s, pragma_table_xinfo(s.name) c
+            WHERE s.type IN ('table', 'view') AND c.hidden <> 1 ORDER BY s.name, c.cid""";
 
-    private final Map<String, List<Column>> tables;
+    private static final Pattern SIZE = Pattern.compile("\\(\\s*(\\d{1,9})\\s*(?:,\\s*(\\d{1,4})\\s*)?\\)");
 
-    private SchemaTables(Map<String, List<Column>> tables) {
-        this.tables = tables;
+    /** What the schema says about a column beyond its type. Length and scale are -1 if it has none. */
+    record Declaration(int length, int scale, boolean generated, boolean indexed) {
+        static final Declaration PLAIN = new Declaration(-1, -1, false, false);
     }
+
+    private final Map<String, List<Column>> tables = new HashMap<>();
+    private final Map<List<String>, Declaration> declarations = new HashMap<>();
+    private final Set<String> views = new HashSet<>();
+
+    private SchemaTables() {}
 
     /** Reads the present schema. */
     public static SchemaTables read(DataSource database) throws SQLException {
@@ -34,21 +49,38 @@ public final class SchemaTables implements Tables {
 
     /** Reads the present schema. */
     public static SchemaTables read(Connection connection) throws SQLException {
-        Map<String, List<Column>> tables = new HashMap<>();
+        SchemaTables schema = new SchemaTables();
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(COLUMNS)) {
             while (row.next()) {
-                String declared = row.getString(3);
-                boolean key = row.getInt(5) > 0;
-                tables.computeIfAbsent(row.getString(1).toLowerCase(Locale.ROOT), name -> new ArrayList<>())
-                        .add(new Column(
-                                row.getString(2),
-                                PgType.ofDeclared(declared == null ? "" : declared),
-                                row.getBoolean(4),
-                                key));
+                schema.add(row);
             }
         }
-        return new SchemaTables(tables);
+        return schema;
+    }
+
+    private void add(ResultSet row) throws SQLException {
+        String table = row.getString(1).toLowerCase(Locale.ROOT);
+        String declared = Objects.requireNonNullElse(row.getString(3), "");
+        Column column = new Column(row.getString(2), PgType.ofDeclared(declared), row.getBoolean(4), row.getInt(5) > 0);
+        tables.computeIfAbsent(table, name -> new ArrayList<>()).add(column);
+        Matcher size = SIZE.matcher(declared);
+        int length = size.find() ? Integer.parseInt(size.group(1)) : -1;
+        int scale = length < 0 || size.group(2) == null ? -1 : Integer.parseInt(size.group(2));
+        declarations.put(
+                List.of(table, column.name()),
+                new Declaration(length, scale, row.getBoolean(7), column.key() || row.getBoolean(8)));
+        if (row.getBoolean(6)) {
+            views.add(table);
+        }
+    }
+
+    Declaration declaration(String table, String column) {
+        return declarations.getOrDefault(List.of(table.toLowerCase(Locale.ROOT), column), Declaration.PLAIN);
+    }
+
+    boolean isView(String name) {
+        return views.contains(name.toLowerCase(Locale.ROOT));
     }
 
     @Override

@@ -1,175 +1,133 @@
 package dev.corrosion.postgres.sql;
 
-import dev.corrosion.postgres.sql.Tables.Column;
+import static dev.corrosion.postgres.type.PgType.UNKNOWN;
+
+import dev.corrosion.postgres.sql.Query.Field;
 import dev.corrosion.postgres.type.PgException;
-import dev.corrosion.postgres.type.PgType;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Tables that a query reads, with the columns that its expressions can name. */
+/** Names that the expressions of one query can use. */
 final class Scope {
-
     /**
      * A table, subquery or function in FROM.
      *
-     * @param alias name that qualifies the columns
-     * @param columns columns; null if they are unknown
-     * @param value text for the only column of a function; otherwise null
+     * @param alias name in the statement
+     * @param name name in the typed tree
+     * @param fields its columns; empty if they are unknown
+     * @param key columns of the primary key
      */
-    record Source(
-            String alias,
-            @Nullable List<Column> columns,
-            @Nullable String value) {}
+    record Source(String alias, String name, List<Field> fields, List<Expr> key) {}
 
-    private final @Nullable Scope outer;
-    private final int depth;
-    private boolean aggregated;
-    private boolean merged;
-    private @Nullable String written;
-    private final List<Source> sources = new ArrayList<>();
+    final @Nullable Scope outer;
+    final List<Source> sources = new ArrayList<>();
 
-    private @Nullable RowSets sets;
+    /** Columns that need no qualifier, in the order of a star. */
+    final List<Field> fields = new ArrayList<>();
+
+    /** Columns of outer queries that this one and its subqueries have used. */
+    final List<Expr> borrowed = new ArrayList<>();
+
+    /** Values of the functions in FROM by their aliases, which may stand for their only column. */
+    final Map<String, Expr> scalars = new HashMap<>();
+
+    final Map<String, Query.Common> common = new HashMap<>();
+    final Set<String> usedCommon = new HashSet<>();
+    final Map<String, Syntax.Window> windows = new HashMap<>();
+
+    /** Set while the results of a SELECT are analysed, where functions may return several rows. */
+    @Nullable
+    SetFunctions sets;
 
     Scope(@Nullable Scope outer) {
         this.outer = outer;
-        this.depth = outer == null ? 0 : outer.depth + 1;
-    }
-
-    @Nullable Scope outer() {
-        return outer;
-    }
-
-    int depth() {
-        return depth;
-    }
-
-    /** Notes that the query has an aggregate. */
-    void aggregate() {
-        aggregated = true;
-    }
-
-    boolean isAggregated() {
-        return aggregated;
-    }
-
-    /** Begins RETURNING, where SQLite knows the written table by its own name only. */
-    void returnFrom(String table) {
-        written = table;
-    }
-
-    private String tableName(Source source) {
-        return SqlText.name(written != null && source.equals(sources.get(0)) ? written : source.alias);
-    }
-
-    /** Notes a join that has some columns of both tables only once. */
-    void merge() {
-        merged = true;
-    }
-
-    boolean isMerged() {
-        return merged;
     }
 
     void add(Source source) {
+        Errors.require(
+                source.alias.isEmpty() || sources.stream().noneMatch(other -> other.alias.equals(source.alias)),
+                "42712",
+                "FROM has \"" + source.alias + "\" twice; give one an alias");
         sources.add(source);
+        fields.addAll(source.fields);
     }
 
-    /** Permits functions that return several rows, while the results of a SELECT are read; null forbids them. */
-    void allow(@Nullable RowSets rows) {
-        sets = rows;
+    Query.@Nullable Common findCommon(String name) {
+        Query.Common found = common.get(name);
+        usedCommon.add(name);
+        return found != null || outer == null ? found : outer.findCommon(name);
     }
 
-    RowSets sets() {
-        if (sets == null) {
-            throw new PgException(
-                    "0A000",
-                    "functions that return several rows are only supported in FROM and in the results of SELECT");
+    /** Returns the source of a column; null for other expressions and columns of other queries. */
+    @Nullable
+    Source owner(Expr value) {
+        return value instanceof Expr.Column column ? first(source -> source.name.equals(column.source())) : null;
+    }
+
+    private @Nullable Source source(String alias) {
+        Source exact = first(source -> source.alias.equals(alias));
+        return exact != null ? exact : first(source -> source.alias.equalsIgnoreCase(alias));
+    }
+
+    private @Nullable Source first(Predicate<Source> test) {
+        return sources.stream().filter(test).findFirst().orElse(null);
+    }
+
+    List<Field> star(@Nullable String table) {
+        Source source = table == null ? null : source(table);
+        Errors.require(table == null || source != null, "42P01", "FROM has no table \"" + table + '"');
+        Errors.require(!sources.isEmpty(), "42601", "SELECT * needs a FROM clause");
+        if (source == null ? first(any -> any.fields.isEmpty()) != null : source.fields.isEmpty()) {
+            return List.of(new Field("*", new Expr.Star(source == null ? null : source.name)));
         }
-        return sets;
+        return source == null ? fields : source.fields;
     }
 
-    List<Source> sources() {
-        return sources;
-    }
-
-    /** Finds a column without a qualifier. */
-    Expr column(String name) {
-        for (Scope scope = this; scope != null; scope = scope.outer) {
-            Source source = scope.sourceWith(name);
-            if (source != null) {
-                boolean unique = scope.sources.stream()
-                                .filter(other -> mayHave(other, name))
-                                .count()
-                        == 1;
-                String table = unique && source.columns != null ? scope.tableName(source) + '.' : "";
-                return scope.reference(source, name, table + SqlText.name(name));
-            }
+    Expr column(@Nullable String table, String name) {
+        Expr found = lookUp(table, name);
+        if (found != null) {
+            return found;
         }
-        for (Scope scope = this; scope != null; scope = scope.outer) {
-            if (scope.find(name) != null) {
-                throw new PgException(
-                        "0A000", "a whole row as a value is not supported: name the columns of \"" + name + '"');
-            }
-        }
+        Errors.require(table == null, "42P01", "FROM has no table \"" + table + '"');
+        Errors.refuse(source(name) != null, "a whole row as a value", "name the columns of " + name);
         throw new PgException("42703", "column \"" + name + "\" does not exist");
     }
 
-    private static boolean mayHave(Source source, String name) {
-        return source.columns == null || columnOf(source, name) != null;
-    }
-
-    /** Returns the table with a column, or one whose columns are unknown. */
-    @Nullable Source sourceWith(String name) {
-        Source unknown = null;
-        for (Source source : sources) {
-            if (source.columns == null) {
-                unknown = source;
-            } else if (columnOf(source, name) != null) {
-                return source;
-            }
+    private @Nullable Expr lookUp(@Nullable String table, String name) {
+        Source source = table == null ? first(any -> any.fields.isEmpty()) : source(table);
+        Field field = table == null ? find(fields, name) : source == null ? null : find(source.fields, name);
+        if (field != null) {
+            return field.value();
+        } else if (source != null) {
+            Errors.require(source.fields.isEmpty(), "42703", "column " + table + '.' + name + " does not exist");
+            return new Expr.Column(source.name, name, UNKNOWN);
         }
-        return unknown;
+        if (table == null && scalars.containsKey(name)) {
+            return scalars.get(name);
+        }
+        Expr found = outer == null ? null : outer.lookUp(table, name);
+        borrowed.addAll(Lists.optional(found));
+        return found;
     }
 
-    Expr column(String qualifier, String name) {
-        for (Scope scope = this; scope != null; scope = scope.outer) {
-            Source source = scope.find(qualifier);
-            if (source != null) {
-                if (source.columns != null && columnOf(source, name) == null) {
-                    throw new PgException("42703", "column " + qualifier + '.' + name + " does not exist");
+    /** Finds a column by its name, in another case if none is spelt exactly so. */
+    static @Nullable Field find(List<Field> fields, String name) {
+        boolean exact = fields.stream().anyMatch(field -> field.name().equals(name));
+        Field found = null;
+        for (Field field : fields) {
+            if (exact ? field.name().equals(name) : field.name().equalsIgnoreCase(name)) {
+                if (found != null && !found.equals(field)) {
+                    throw new PgException("42702", "column \"" + name + "\" is ambiguous; name its table");
                 }
-                return scope.reference(source, name, scope.tableName(source) + '.' + SqlText.name(name));
+                found = field;
             }
         }
-        throw new PgException("42P01", "FROM has no table \"" + qualifier + '"');
-    }
-
-    /** Returns a source of this query; null if none has this name. */
-    @Nullable Source find(String alias) {
-        for (Source source : sources) {
-            if (source.alias.equalsIgnoreCase(alias)) {
-                return source;
-            }
-        }
-        return null;
-    }
-
-    private Expr reference(Source source, String name, String sql) {
-        Column column = columnOf(source, name);
-        PgType type = column == null ? null : column.type();
-        String text = source.value == null ? Grouping.mark(depth) + sql : source.value;
-        return new Expr(text, type, name, Expr.COLUMNS, new Expr.Column(column != null && column.notNull()));
-    }
-
-    static @Nullable Column columnOf(Source source, String name) {
-        if (source.columns != null) {
-            for (Column column : source.columns) {
-                if (column.name().equalsIgnoreCase(name)) {
-                    return column;
-                }
-            }
-        }
-        return null;
+        return found;
     }
 }

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** Statements about transactions, settings and channels. */
 final class SessionParser {
 
-    private final Translation translation;
+    private final Analysis analysis;
     private final TokenReader tokens;
 
-    SessionParser(Translation translation) {
-        this.translation = translation;
-        this.tokens = translation.tokens;
+    SessionParser(TokenReader tokens, Analysis analysis) {
+        this.tokens = tokens;
+        this.analysis = analysis;
     }
 
     /** Returns null if another statement follows. */
@@ -225,9 +225,7 @@ final class SessionParser {
         if (!head.startsWith("select") && !head.startsWith("with")) {
             return of(Kind.LISTEN, channel, null, "LISTEN");
         }
-        SqlTranslator translator =
-                translation.tables == null ? new SqlTranslator() : new SqlTranslator(translation.tables);
-        PgStatement query = translator.translate(channel);
+        PgStatement query = new StatementParser(channel, analysis).parse().statement();
         if (query.kind() != Kind.QUERY || !query.parameters().isEmpty()) {
             throw new PgException("0A000", "only queries of the node's tables without parameters can be listened to");
         }

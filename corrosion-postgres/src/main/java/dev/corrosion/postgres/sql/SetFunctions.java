@@ -1,213 +1,141 @@
 package dev.corrosion.postgres.sql;
 
-import dev.corrosion.postgres.catalog.CatalogTables;
-import dev.corrosion.postgres.sql.Scope.Source;
-import dev.corrosion.postgres.sql.Tables.Column;
-import dev.corrosion.postgres.type.PgException;
+import static dev.corrosion.postgres.type.PgType.BOOL;
+import static dev.corrosion.postgres.type.PgType.INT8;
+import static dev.corrosion.postgres.type.PgType.INTERVAL;
+import static dev.corrosion.postgres.type.PgType.TIMESTAMP;
+import static dev.corrosion.postgres.type.PgType.TIMESTAMPTZ;
+import static dev.corrosion.postgres.type.PgType.UNKNOWN;
+
+import dev.corrosion.postgres.sql.Expr.Op;
+import dev.corrosion.postgres.sql.Query.Field;
 import dev.corrosion.postgres.type.PgType;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Functions that return several rows. Those of arrays read the elements with {@code json_each}. */
+/** Functions that return several rows. Those in one SELECT are read together: a shorter one gives nulls at its end. */
 final class SetFunctions {
+    private static final Set<String> NAMES =
+            TokenReader.words("unnest generate_series generate_subscripts _pg_expandarray json_array_elements"
+                    + " jsonb_array_elements json_array_elements_text jsonb_array_elements_text");
 
-    private static final Set<String> NAMES = Set.of(
-            "unnest",
-            "generate_series",
-            "generate_subscripts",
-            "_pg_expandarray",
-            "json_array_elements",
-            "jsonb_array_elements",
-            "json_array_elements_text",
-            "jsonb_array_elements_text");
+    private final Analysis analysis;
+    private final Calls calls;
+    private final String source;
+    private final List<Expr> arrays = new ArrayList<>();
 
-    private SetFunctions() {}
+    SetFunctions(Analysis analysis, String source) {
+        this.analysis = analysis;
+        this.calls = analysis.calls;
+        this.source = source;
+    }
 
-    static boolean isSet(String name) {
+    static boolean isKnown(String name) {
         return NAMES.contains(name);
     }
 
-    /** Translates a call in the results of a SELECT, which becomes a further table. */
-    static Expr inSelect(Translation translation, Call call) {
-        String source = source(translation, call);
-        RowSets rows = translation.scope().sets();
-        return value(call, rows.add(source), rows.position(), elementType(translation, call));
+    /** Returns the index of the first element, which is 0 for the vectors of the catalogue. */
+    static Expr firstIndex(Expr array) {
+        PgType type = array.plain().type();
+        return Expr.of(type == PgType.INT2VECTOR || type == PgType.OIDVECTOR ? 0 : 1);
     }
 
-    /** Returns the text for the array whose elements are the rows. */
-    private static String source(Translation translation, Call call) {
-        return call.name().equals("generate_series")
-                ? "(SELECT json_group_array(v) FROM ("
-                        + series(translation, call).sql() + "))"
-                : array(translation, call).sql();
+    /** Returns the number of the row, from 1. */
+    Expr ordinality() {
+        return calls.call("+", new Expr.Column(source, "key", INT8), Expr.of(1));
     }
 
-    /**
-     * @param element text for the element of a row
-     * @param position text for its position, from 0
-     */
-    private static Expr value(Call call, String element, String position, @Nullable PgType type) {
-        String sql =
-                switch (call.name()) {
-                    case "generate_subscripts" ->
-                        '(' + position + '+' + OperandParser.firstIndex(call.argument(0)) + ')';
-                    case "_pg_expandarray" -> "json_object('x'," + element + ",'n'," + position + "+1)";
-                    default -> element;
-                };
-        return new Expr(sql, type, call.name(), Expr.COLUMNS, null);
+    Expr inResults(String name, List<Expr> arguments) {
+        Expr value = add(name, arguments);
+        return name.equals("_pg_expandarray") ? calls.call("$pair", value.as(UNKNOWN), ordinality()) : value;
     }
 
-    private static Expr array(Translation translation, Call call) {
-        boolean subscripts = call.name().equals("generate_subscripts");
-        if (call.size() != (subscripts ? 2 : 1)) {
-            throw new PgException("0A000", call.name() + " is only supported with one array");
+    /** Adds a function and returns its value in a row. */
+    Expr add(String name, List<Expr> arguments) {
+        Expr array = array(name, arguments);
+        Errors.refuse(
+                array.contains(Expr.Aggregate.class::isInstance) || isUsedBy(array),
+                name + " of an aggregate or of rows",
+                "use a subquery");
+        if (!arrays.contains(array)) {
+            arrays.add(array);
         }
-        boolean json = call.name().startsWith("json");
-        return translation.casts.coerce(call.argument(0), json ? PgType.JSONB : PgType.TEXT_ARRAY);
+        PgType type = Types.element(array.type());
+        return array.equals(arrays.get(0))
+                ? Expr.Stored.of(new Expr.Column(source, "value", type), -1)
+                : calls.call("[]", array, ordinality(), Expr.of(1)).as(type);
     }
 
-    private static @Nullable PgType elementType(Translation translation, Call call) {
-        if (call.name().equals("generate_series")) {
-            return series(translation, call).types().get(0);
-        } else if (call.name().equals("generate_subscripts")) {
-            return PgType.INT4;
-        } else if (call.name().startsWith("json")) {
-            return call.name().endsWith("_text") ? PgType.TEXT : null;
-        }
-        PgType type = array(translation, call).type();
-        return type == null ? null : type.element();
+    boolean isUsedBy(Expr value) {
+        return value.contains(
+                part -> part instanceof Expr.Column column && column.source().equals(source));
     }
 
-    /** Reads a function in FROM with its alias and adds it to the scope. */
-    static String inFrom(Translation translation, Scope scope) {
-        TokenReader tokens = translation.tokens;
-        String name = tokens.name();
-        if (tokens.accept(".")) {
-            name = tokens.name();
+    /** Returns the source of the rows; null if no function was added. */
+    Query.@Nullable From rows() {
+        if (arrays.size() <= 1) {
+            return arrays.isEmpty() ? null : new Query.Elements(arrays.get(0), source);
         }
-        tokens.expect("(");
-        List<Expr> arguments = tokens.at(")") ? List.of() : translation.expressions.list();
-        tokens.expect(")");
-        Call call = new Call(name, arguments, false, false, "");
-        boolean ordinality = tokens.accept("with", "ordinality");
-        String alias = translation.from.alias(name);
-        List<String> names = tokens.at("(") ? translation.queries.names() : List.of(alias);
-        boolean lateral = arguments.stream().anyMatch(argument -> argument.has(Expr.COLUMNS));
-        if (name.equals("generate_series") && !ordinality && !lateral) {
-            Query series = series(translation, call);
-            scope.add(new Source(alias, QueryParser.renamed(series.columns(), names), null));
-            return '(' + series.withColumns(names) + ") AS " + SqlText.name(alias);
-        } else if (!isSet(name)) {
-            return catalogTable(translation, scope, call, alias, names);
-        } else if (ordinality || names.size() > 1 || name.equals("_pg_expandarray")) {
-            return withOrdinality(translation, scope, call, alias, names);
-        }
-        PgType type = elementType(translation, call);
-        String sql = "json_each(" + source(translation, call) + ") AS " + SqlText.name(alias);
-        String value = value(call, SqlText.name(alias) + ".value", SqlText.name(alias) + ".key", type)
-                .sql();
-        scope.add(new Source(alias, List.of(new Column(names.get(0), type, false, false)), value));
-        return sql;
+        Expr length = calls.call("greatest", Lists.map(arrays, array -> calls.call("cardinality", array)));
+        return new Query.Elements(calls.call("$pad", arrays.get(0), length), source);
     }
 
-    /** The function cannot use other tables here, since it is a subquery. */
-    private static String withOrdinality(
-            Translation translation, Scope scope, Call call, String alias, List<String> names) {
-        boolean pair = call.name().equals("_pg_expandarray");
-        String first = names.get(0).equals(alias) && pair ? "x" : names.get(0);
-        String second = names.size() > 1 ? names.get(1) : pair ? "n" : "ordinality";
-        PgType type = elementType(translation, call);
-        scope.add(new Source(
-                alias,
-                List.of(new Column(first, type, false, false), new Column(second, PgType.INT8, true, false)),
-                null));
-        String source = source(translation, call);
-        return "(SELECT value AS " + SqlText.name(first) + ",key+1 AS " + SqlText.name(second) + " FROM json_each("
-                + source + ")) AS " + SqlText.name(alias);
+    private Expr array(String name, List<Expr> arguments) {
+        if (name.equals("generate_series")) {
+            return Aggregates.array(analysis, series(arguments), arguments);
+        } else if (name.startsWith("json")) {
+            return calls.call(name, arguments);
+        } else if (name.equals("generate_subscripts") && arguments.size() == 2) {
+            return calls.call(name, arguments.get(0), arguments.get(1), firstIndex(arguments.get(0)));
+        }
+        Errors.refuse(
+                arguments.size() != 1 || name.startsWith("generate"), name + " with these arguments", "pass one array");
+        Expr array = arguments.get(0);
+        Errors.refuse(array.type() == PgType.BYTEA_ARRAY, "an array of bytea", "use rows");
+        return Types.isArray(array.type()) ? array : analysis.casts.implicit(array, PgType.TEXT_ARRAY, name);
     }
 
-    /** Functions about things that a node does not have, so that they return no rows, with the names of their columns. */
-    private static final Map<String, List<String>> EMPTY = Map.of(
-            "pg_partition_ancestors", List.of("relid"),
-            "pg_partition_tree", List.of("relid", "parentrelid", "isleaf", "level"),
-            "pg_get_publication_tables", List.of("pubid", "relid", "attrs", "qual"),
-            "pg_options_to_table", List.of("option_name", "option_value"),
-            "aclexplode", List.of("grantor", "grantee", "privilege_type", "is_grantable"));
-
-    /** Functions such as {@code pg_get_keywords()} are tables of the catalogue. */
-    private static String catalogTable(
-            Translation translation, Scope scope, Call call, String alias, List<String> renamed) {
-        List<String> none = EMPTY.get(call.name());
-        if (none == null
-                && CatalogFunctions.isKnown(call.name())
-                && CatalogTables.columns("pg_catalog", call.name()) == null) {
-            Expr value = Functions.inCatalog(translation, call);
-            String name = renamed.get(0);
-            scope.add(new Source(alias, List.of(new Column(name, value.type(), false, false)), null));
-            return "(SELECT " + value.sql() + " AS " + SqlText.name(name) + ") AS " + SqlText.name(alias);
+    /** Returns a recursive query for the numbers or times from the first to the last. */
+    Query series(List<Expr> arguments) {
+        if (arguments.size() < 2 || arguments.size() > 3) {
+            throw Calls.undefined("generate_series", arguments);
         }
-        if (none == null && (call.size() > 0 || !call.name().startsWith("pg_"))) {
-            throw call.undefined();
-        }
-        translation.useCatalog(call.name() + "()");
-        if (none != null) {
-            List<String> names = renamed.size() >= none.size() ? renamed : none;
-            scope.add(new Source(
-                    alias,
-                    names.stream().map(n -> new Column(n, null, false, false)).toList(),
-                    null));
-            String columns = String.join(
-                    ",", names.stream().map(n -> "NULL AS " + SqlText.name(n)).toList());
-            return "(SELECT " + columns + " WHERE 0) AS " + SqlText.name(alias);
-        }
-        scope.add(new Source(alias, null, null));
-        return "`pg_catalog`." + SqlText.name(call.name()) + " AS " + SqlText.name(alias);
-    }
-
-    /** Returns a query for the numbers or times from the first to the last, in a column {@code v}. */
-    private static Query series(Translation translation, Call call) {
-        if (call.size() < 2 || call.size() > 3) {
-            throw call.undefined();
-        }
-        Expr first = call.argument(0);
-        Expr last = call.argument(1);
-        PgType common = Types.common(List.of(first, last));
-        PgType type = common == null ? PgType.INT4 : common == PgType.DATE ? PgType.TIMESTAMPTZ : common;
-        first = translation.casts.coerce(first, type);
-        last = translation.casts.coerce(last, type);
-        String next;
-        String forward;
-        if (Types.isTime(type)) {
-            Expr step = translation.casts.coerce(call.argument(2), PgType.INTERVAL);
-            if (!(step.detail() instanceof Expr.Length length)) {
-                throw new PgException("0A000", "the step of generate_series must be a constant interval");
-            }
-            first = translation.casts.cast(first, TypeName.of(type));
-            last = translation.casts.cast(last, TypeName.of(type));
-            next = Times.plus(Expr.of("v", type), length.interval()).sql();
-            forward = Times.seconds(length.interval()).startsWith("(-") ? "0" : "1";
-        } else {
-            Expr step = call.size() == 3 ? translation.casts.coerce(call.argument(2), type) : OperandParser.number("1");
-            next = "(v+" + step.sql() + ')';
-            forward = '(' + step.sql() + ">0)";
-            if (step.sql().equals("0")) {
-                throw new PgException("22023", "the step must not be 0");
-            }
-        }
-        String sql = "WITH RECURSIVE `series`(v) AS (SELECT " + first.sql() + " WHERE "
-                + inRange(first.sql(), last.sql(), forward) + " UNION ALL SELECT " + next + " FROM `series` WHERE "
-                + inRange(next, last.sql(), forward) + ") SELECT v FROM `series`";
-        return new Query(sql, List.of(new Column("generate_series", type, true, false)));
-    }
-
-    private static String inRange(String value, String last, String forward) {
-        return switch (forward) {
-            case "1" -> value + "<=" + last;
-            case "0" -> value + ">=" + last;
-            default ->
-                "CASE WHEN " + forward + " THEN " + value + "<=" + last + " ELSE " + value + ">=" + last + " END";
-        };
+        Casts casts = analysis.casts;
+        Expr given = arguments.size() == 3 ? arguments.get(2) : Expr.of(1);
+        PgType ends = casts.common(arguments.subList(0, 2), "42883");
+        boolean times = Types.TIMES.contains(ends) || given.type() == INTERVAL;
+        PgType common = times ? ends : casts.common(Lists.concat(arguments, List.of(Expr.of(1))), "42883");
+        PgType type = times ? (ends == TIMESTAMP ? ends : TIMESTAMPTZ) : common == UNKNOWN ? INT8 : common;
+        Expr step = casts.to(given, times ? INTERVAL : type);
+        Expr last = casts.to(arguments.get(1), type);
+        Errors.refuse(
+                last.contains(Routine::isRandom) || step.contains(Routine::isRandom),
+                "a random end or step of a series",
+                "pass it as a parameter");
+        UnaryOperator<Expr> within =
+                value -> step instanceof Expr.Constant constant && constant.value() instanceof Long size && size != 0
+                        ? new Expr.Comparison(size > 0 ? "<=" : ">=", value, last)
+                        : Op.CASE.of(
+                                BOOL,
+                                calls.call("$direction", step),
+                                Expr.of(1),
+                                new Expr.Comparison("<=", value, last),
+                                Expr.of(-1),
+                                new Expr.Comparison(">=", value, last),
+                                Expr.of(0));
+        String name = analysis.source("the series");
+        Query.Table table = new Query.Table(null, name, name);
+        Expr first = casts.to(arguments.get(0), type);
+        Expr value = new Expr.Column(name, Query.column(0), type);
+        Expr next = calls.call("+", value, step);
+        Query start = new Query.Select(List.of(new Field(name, first)), null, within.apply(first));
+        Query rest = new Query.Select(List.of(new Field(name, next)), table, within.apply(next));
+        return new Query.With(
+                List.of(new Query.Common(
+                        name, false, new Query.SetOperation(start.fields(), "UNION ALL", start, rest))),
+                new Query.Select(List.of(new Field(name, value)), table, null));
     }
 }

@@ -1,6 +1,9 @@
 package dev.corrosion.postgres.sql;
 
 import dev.corrosion.postgres.type.PgException;
+import dev.corrosion.postgres.type.PgType;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,25 +57,19 @@ public final class SqlTranslator {
      * @throws PgException with the SQLSTATE of PostgreSQL if the statement is not understood or not supported
      */
     public PgStatement translate(String statement) {
+        return plan(statement, ZoneOffset.UTC, List.of()).statement();
+    }
+
+    /**
+     * Translates one statement of a session. The SQL needs a connection with {@link SqlFunctions}, as those of a node are.
+     *
+     * @param zone time zone of the session
+     * @param declared types that the client gives the first parameters; null where it gives none
+     * @throws PgException with the SQLSTATE of PostgreSQL if the statement is not understood or not supported
+     */
+    public Plan plan(String statement, ZoneId zone, List<@Nullable PgType> declared) {
         requireShort(statement);
-        List<Token> tokens = new ArrayList<>(Lexer.tokenize(statement));
-        if (tokens.size() > 1 && tokens.get(tokens.size() - 2).is(";")) {
-            tokens.remove(tokens.size() - 2);
-        }
-        Translation translation = new Translation(new TokenReader(statement, tokens), tables, false);
-        PgStatement translated = new StatementParser(translation).parse();
-        String reason = translation.catalogReason();
-        if (reason == null) {
-            return translated;
-        }
-        String table = translation.nodeTable();
-        if (table != null || translated.kind() != PgStatement.Kind.QUERY) {
-            throw new PgException(
-                    "0A000",
-                    reason + " cannot be used " + (table == null ? "here" : "together with the table \"" + table + '"')
-                            + "; it is supported in queries of pg_catalog and without a table");
-        }
-        return new StatementParser(new Translation(new TokenReader(statement, tokens), tables, true)).parse();
+        return new StatementParser(statement, new Analysis(tables, zone, declared)).parse();
     }
 
     private static void requireShort(String text) {

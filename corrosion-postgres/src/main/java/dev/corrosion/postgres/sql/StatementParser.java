@@ -11,36 +11,30 @@ import org.jspecify.annotations.Nullable;
 /** Reads one statement of any kind. */
 final class StatementParser {
 
-    private final Translation translation;
+    private final Analysis analysis;
     private final TokenReader tokens;
 
-    StatementParser(Translation translation) {
-        this.translation = translation;
-        this.tokens = translation.tokens;
-    }
-
-    PgStatement parse() {
-        PgStatement statement = statement();
-        tokens.expectEnd();
-        return statement.withSql(Grouping.unmarked(statement.sql()));
-    }
-
-    private PgStatement statement() {
-        Token first = tokens.peek();
-        if (first.kind() == Token.Kind.END) {
-            return new PgStatement(Kind.EMPTY, "", null, List.of(), List.of(), "");
-        } else if (first.is("(")) {
-            return query();
+    StatementParser(String text, Analysis analysis) {
+        List<Token> all = Lexer.tokenize(text);
+        if (all.size() > 1 && all.get(all.size() - 2).is(";")) {
+            all.remove(all.size() - 2);
         }
-        PgStatement session = new SessionParser(translation).parse();
+        this.tokens = new TokenReader(text, all);
+        this.analysis = analysis;
+    }
+
+    Plan parse() {
+        Token first = tokens.peek();
+        PgStatement session = tokens.isAtEnd()
+                ? new PgStatement(Kind.EMPTY, "", null, List.of(), List.of(), "")
+                : new SessionParser(tokens, analysis).parse();
         if (session != null) {
-            return session;
+            tokens.expectEnd();
+            return analysis.plan(session, List.of());
         }
         return switch (first.text()) {
-            case "select", "values", "table" -> query();
-            case "with" -> with();
-            case "insert", "update", "delete" -> new WriteParser(translation).parse("");
-            case "copy" -> new CopyParser(translation).parse();
+            case "(", "select", "values", "table", "with", "insert", "update", "delete" -> query();
+            case "copy" -> new CopyParser(tokens, analysis).parse();
             case "explain" -> explain();
             case "create",
                     "alter",
@@ -75,43 +69,33 @@ final class StatementParser {
         return new PgException("0A000", tokens.peek().text().toUpperCase(Locale.ROOT) + " is not supported: " + hint);
     }
 
-    private PgStatement query() {
-        Query query = translation.queries.parse();
-        return new PgStatement(
-                translation.catalog ? Kind.CATALOG_QUERY : Kind.QUERY,
-                query.sql(),
-                null,
-                translation.parameters(),
-                query.types(),
-                "SELECT");
-    }
-
-    /** WITH may belong to a query or to a statement that writes. */
-    private PgStatement with() {
-        int start = tokens.position();
-        int depth = 0;
-        while (!tokens.isAtEnd() && (depth > 0 || !tokens.atAny("select", "values", "insert", "update", "delete"))) {
-            depth += tokens.at("(") ? 1 : tokens.at(")") ? -1 : 0;
-            tokens.next();
-        }
-        boolean writes = tokens.atAny("insert", "update", "delete");
-        tokens.reset(start);
-        return writes ? new WriteParser(translation).parse(translation.queries.with()) : query();
+    private Plan query() {
+        Syntax.Statement statement = new QueryParser(tokens).parse();
+        tokens.expectEnd();
+        return analysis.plan(statement);
     }
 
     /** SQLite has a plan of its own form. */
-    private PgStatement explain() {
+    private Plan explain() {
         tokens.expect("explain");
-        if ((tokens.at("(") && !translation.queries.isNext()) || tokens.atAny("analyze", "verbose")) {
+        if ((tokens.at("(") && !new QueryParser(tokens).isNext()) || tokens.atAny("analyze", "verbose")) {
             throw new PgException("0A000", "EXPLAIN has no options here; write EXPLAIN SELECT ...");
         }
-        PgStatement explained = statement();
+        PgStatement explained = query().statement();
         if (explained.kind() != Kind.QUERY && explained.kind() != Kind.WRITE) {
             throw new PgException(
                     "0A000", "only queries, INSERT, UPDATE and DELETE of the node's tables can be explained");
         }
         List<@Nullable PgType> columns = Arrays.asList(PgType.INT8, PgType.INT8, PgType.INT8, PgType.TEXT);
-        return new PgStatement(
-                Kind.QUERY, "EXPLAIN QUERY PLAN " + explained.sql(), null, explained.parameters(), columns, "EXPLAIN");
+        analysis.locks = false;
+        return analysis.plan(
+                new PgStatement(
+                        Kind.QUERY,
+                        "EXPLAIN QUERY PLAN " + explained.sql(),
+                        null,
+                        explained.parameters(),
+                        columns,
+                        "EXPLAIN"),
+                List.of("id", "parent", "notused", "detail"));
     }
 }

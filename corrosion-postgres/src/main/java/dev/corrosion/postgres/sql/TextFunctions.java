@@ -1,193 +1,192 @@
 package dev.corrosion.postgres.sql;
 
-import static dev.corrosion.postgres.type.PgType.BYTEA;
-import static dev.corrosion.postgres.type.PgType.INT4;
-import static dev.corrosion.postgres.type.PgType.INT8;
 import static dev.corrosion.postgres.type.PgType.TEXT;
 
+import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.postgres.catalog.Identifiers;
+import dev.corrosion.postgres.sql.Routine.Arguments;
 import dev.corrosion.postgres.type.PgException;
-import dev.corrosion.postgres.type.PgType;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** Functions of texts and bytes. */
+/** Operators and functions of texts and bytes. */
 final class TextFunctions {
-
     private TextFunctions() {}
 
-    static void addTo(Map<String, Call.Function> functions) {
-        functions.put("lower", Functions.of("lower(#1)", TEXT, TEXT));
-        functions.put("upper", Functions.of("upper(#1)", TEXT, TEXT));
-        Functions.put(
-                functions,
-                Set.of("length", "char_length", "character_length"),
-                (call, casts) -> measured("length(#1)", call, casts));
-        functions.put("octet_length", (call, casts) -> measured("octet_length(#1)", call, casts));
-        functions.put("bit_length", (call, casts) -> measured("(8*octet_length(#1))", call, casts));
-        functions.put("replace", Functions.of("iif(#3 IS NULL,NULL,replace(#1,#2,#3))", TEXT, TEXT, TEXT, TEXT));
-        functions.put("strpos", Functions.of("instr(#1,#2)", INT4, TEXT, TEXT));
-        functions.put("starts_with", Functions.of("(substr(#1,1,length(#2))=#2)", PgType.BOOL, TEXT, TEXT));
-        functions.put("ascii", Functions.of("coalesce(unicode(#1),iif(#1='',0,NULL))", INT4, TEXT));
-        functions.put("chr", Functions.of("char(#1)", TEXT, INT4));
-        functions.put("to_hex", Functions.of("iif(#1 IS NULL,NULL,format('%x',#1))", TEXT, INT8));
-        functions.put("repeat", Functions.of("replace(hex(zeroblob(#2)),'00',#1)", TEXT, TEXT, INT4));
-        functions.put("quote_literal", Functions.of("quote(#1)", TEXT, TEXT));
-        trim(functions, "btrim", "trim");
-        trim(functions, "ltrim", "ltrim");
-        trim(functions, "rtrim", "rtrim");
-        Functions.put(functions, Set.of("substr", "substring"), TextFunctions::substring);
-        functions.put("left", TextFunctions::left);
-        functions.put("right", TextFunctions::right);
-        functions.put("lpad", (call, casts) -> pad(call, casts, true));
-        functions.put("rpad", (call, casts) -> pad(call, casts, false));
-        functions.put("concat", (call, casts) -> concat("concat(", call, casts));
-        functions.put("concat_ws", (call, casts) -> concat("concat_ws(", call, casts));
-        functions.put("split_part", TextFunctions::splitPart);
-        functions.put("format", TextFunctions::format);
-        functions.put("getdatabaseencoding", Functions.of("'UTF8'", PgType.NAME));
-        functions.put(
-                "encode",
-                (call, casts) -> call.size() == 2 && call.constant(1).equals("hex")
-                        ? Functions.of("lower(hex(#1))", TEXT, BYTEA)
-                                .translate(Call.of("encode", call.argument(0)), casts)
-                        : null);
-        functions.put(
-                "decode",
-                (call, casts) -> call.size() == 2 && call.constant(1).equals("hex")
-                        ? Functions.of("unhex(#1)", BYTEA, TEXT).translate(Call.of("decode", call.argument(0)), casts)
-                        : null);
-    }
-
-    private static @Nullable Expr measured(String sql, Call call, Casts casts) {
-        boolean bytes = call.size() == 1 && call.argument(0).type() == BYTEA;
-        return Functions.of(sql, INT4, bytes ? BYTEA : TEXT).translate(call, casts);
-    }
-
-    private static void trim(Map<String, Call.Function> functions, String name, String sqlite) {
-        Call.Function one = Functions.of(sqlite + "(#1)", TEXT, TEXT);
-        Call.Function two = Functions.of(sqlite + "(#1,#2)", TEXT, TEXT, TEXT);
-        functions.put(name, (call, casts) -> (call.size() == 2 ? two : one).translate(call, casts));
-    }
-
-    /** The first character is 1. SQLite counts from the end if the position is negative. */
-    private static @Nullable Expr substring(Call call, Casts casts) {
-        if (call.size() < 2 || call.size() > 3) {
-            return null;
+    static void addTo(Routines table) {
+        Routines t = table.of(TEXT);
+        t.sql("||(T,T) T", "(#1||#2)");
+        t.sql("~~(T,T) bool", "(#1 GLOB #2)");
+        t.sql("~~*(T,T) bool", "(lower(#1) GLOB lower(#2))");
+        t.java("$glob(T,T) T", a -> glob(a.text(0), a.text(1)));
+        t.sql("lower(T) T", "lower(#1)");
+        t.sql("upper(T) T", "upper(#1)");
+        t.sql("length char_length character_length(T) int4", "length(#1)");
+        t.sql("strpos position(T,T) int4", "instr(#1,#2)");
+        t.sql("starts_with(T,T) bool", "(instr(#1,#2)=1)");
+        for (String side : List.of("b", "l", "r")) {
+            t.sql(side + "trim(T) T", side.replace("b", "") + "trim(#1)");
+            t.sql(side + "trim(T,T) T", side.replace("b", "") + "trim(#1,#2)");
         }
-        if (call.argument(1).isLiteral()) {
-            throw new PgException("0A000", "substring with a pattern is not supported; use a position");
+        t.java("replace(T,T,T) T", a -> join(split(a.text(0), a.text(1)), a.text(2)));
+        t.java(
+                "repeat(T,int4) T",
+                a -> Values.sized(a.text(0).length() * a.whole(1)) == 0
+                        ? ""
+                        : a.text(0).repeat((int) a.whole(1)));
+        t.java("left(T,int4) T", a -> slice(a.text(0), 0, a.whole(1) + (a.whole(1) < 0 ? length(a.text(0)) : 0)));
+        t.java(
+                "right(T,int4) T",
+                a -> slice(a.text(0), (a.whole(1) < 0 ? 0 : length(a.text(0))) - a.whole(1), Long.MAX_VALUE));
+        t.java("substring(T,T) T", a -> {
+            throw Errors.unsupported("substring with a pattern", "use a position");
+        });
+        for (String more : List.of("", ",int4")) {
+            t.java("substr substring(T,int4" + more + ") T", a -> substring(a.text(0), a));
+            t.java("substr substring(bytea,int4" + more + ") bytea", a -> substring(latin(a, 0), a)
+                    .getBytes(StandardCharsets.ISO_8859_1));
         }
-        boolean bytes = call.argument(0).type() == BYTEA;
-        PgType type = bytes ? BYTEA : TEXT;
-        Expr text = Functions.argument(call, casts, 0, type);
-        Expr start = Functions.argument(call, casts, 1, INT4);
-        boolean positive = start.detail() instanceof Expr.Digits digits
-                && !digits.text().startsWith("-")
-                && !digits.text().equals("0");
-        String from = positive ? start.sql() : "max(" + start.sql() + ",1)";
-        if (call.size() == 2) {
-            return Expr.of("substr(" + text.sql() + ',' + from + ')', type, text, start);
+        for (String more : List.of("", ",T")) {
+            t.java("lpad(T,int4" + more + ") T", a -> padding(a) + slice(a.text(0), 0, a.whole(1)));
+            t.java("rpad(T,int4" + more + ") T", a -> slice(a.text(0), 0, a.whole(1)) + padding(a));
         }
-        Expr length = Functions.argument(call, casts, 2, INT4);
-        String count = positive ? length.sql() : "max(" + start.sql() + '+' + length.sql() + '-' + from + ",0)";
-        boolean constant =
-                length.detail() instanceof Expr.Digits digits && !digits.text().startsWith("-");
-        String sql = "substr(" + text.sql() + ',' + from + ',' + count + ')';
-        if (!constant) {
-            String error = RaisedErrors.raise("22011", "the length of a substring must not be negative");
-            sql = "(CASE WHEN " + length.sql() + "<0 AND " + start.sql() + " IS NOT NULL AND " + text.sql()
-                    + " IS NOT NULL THEN " + error + " ELSE " + sql + " END)";
-        }
-        return Expr.of(sql, type, text, start, length);
+        t.java("split_part(T,T,int4) T", a -> {
+            Errors.require(a.whole(2) != 0, "22023", "fields are numbered from 1, or backwards from -1");
+            List<String> parts = split(a.text(0), a.text(1));
+            return Objects.requireNonNullElse(
+                    ArrayFunctions.at(parts, a.whole(2) + (a.whole(2) < 0 ? parts.size() : -1)), "");
+        });
+        t.java("concat(T...) T?", a -> join(a.all(), ""));
+        t.java(
+                "concat_ws(T,T...) T?",
+                a -> a.find(0) == null ? null : join(a.all().subList(1, a.size()), a.text(0)));
+        t.java("format(T...) T?", a -> a.find(0) == null ? null : format(a));
+        t.java("quote_literal(T) T", a -> literal(a.text(0)));
+        t.sql("getdatabaseencoding() name", "'UTF8'");
+        codes(table);
     }
 
-    /** A negative number leaves out as many characters at the other end. */
-    private static @Nullable Expr left(Call call, Casts casts) {
-        return Functions.of("substr(#1,1,iif(#2<0,max(length(#1)+#2,0),#2))", TEXT, TEXT, INT4)
-                .translate(call, casts);
-    }
-
-    private static @Nullable Expr right(Call call, Casts casts) {
-        return Functions.of("substr(#1,max(iif(#2<0,1-#2,length(#1)-#2+1),1))", TEXT, TEXT, INT4)
-                .translate(call, casts);
-    }
-
-    private static @Nullable Expr pad(Call call, Casts casts, boolean left) {
-        if (call.size() < 2 || call.size() > 3) {
-            return null;
-        }
-        Expr fill = call.size() == 3 ? call.argument(2) : Expr.of("' '", TEXT);
-        String missing = "substr(replace(hex(zeroblob(max(#2,0))),'00',#3),1,max(#2-length(#1),0))";
-        String sql = left ? missing + "||substr(#1,1,max(#2,0))" : "substr(#1,1,max(#2,0))||" + missing;
-        return Functions.of('(' + sql + ')', TEXT, TEXT, INT4, TEXT)
-                .translate(Call.of(call.name(), call.argument(0), call.argument(1), fill), casts);
-    }
-
-    /** Supports {@code %s}, {@code %I} for names and {@code %L} for literals. */
-    private static @Nullable Expr format(Call call, Casts casts) {
-        if (call.size() == 0) {
-            return null;
-        }
-        String format = call.constant(0);
-        List<Expr> parts = new ArrayList<>();
-        int start = 0;
-        int next = 1;
-        for (int at = format.indexOf('%'); at >= 0; at = format.indexOf('%', start)) {
-            parts.add(Expr.of(SqlText.literal(format.substring(start, at)), TEXT));
-            char kind = at + 1 < format.length() ? format.charAt(at + 1) : ' ';
-            start = at + 2;
-            if (kind == '%') {
-                parts.add(Expr.of("'%'", TEXT));
-            } else if ("sIL".indexOf(kind) < 0 || next >= call.size()) {
-                throw new PgException("22023", "format() supports %s, %I, %L and %% with one argument each");
-            } else {
-                Expr value = output(Casts.settled(casts.coerce(call.argument(next++), TEXT)));
-                String quoted = kind == 'L' ? "quote(" + value.sql() + ')' : value.sql();
-                parts.add(kind == 'I' ? casts.call("quote_ident", value) : Expr.of(quoted, TEXT, value));
+    private static void codes(Routines t) {
+        t.java("ascii(text) int4", a -> a.text(0).codePoints().findFirst().orElse(0));
+        t.java("chr(int4) text", a -> {
+            int code = (int) a.whole(0);
+            Errors.require(
+                    code > 0 && Character.isValidCodePoint(code) && Character.getType(code) != Character.SURROGATE,
+                    "54000",
+                    "there is no character " + code);
+            return Character.toString(code);
+        });
+        t.java("to_hex(int4) text", a -> Integer.toHexString((int) a.whole(0)));
+        t.java("to_hex(int8) text", a -> Long.toHexString(a.whole(0)));
+        t.sql("octet_length(text) int4", "octet_length(#1)");
+        t.sql("length octet_length(bytea) int4", "octet_length(#1)");
+        t.sql("bit_length(text) int4", "(8*octet_length(#1))");
+        t.sql("bit_length(bytea) int4", "(8*octet_length(#1))");
+        t.sql("||(bytea,bytea) bytea", "CAST(#1||#2 AS BLOB)");
+        t.java("encode(bytea,text) text", a -> hex(a).formatHex((byte[]) a.get(0)));
+        t.java("decode(text,text) bytea", a -> {
+            try {
+                return hex(a).parseHex(a.text(0));
+            } catch (IllegalArgumentException e) {
+                throw new PgException("22023", "the text must consist of pairs of hexadecimal digits");
             }
-        }
-        parts.add(Expr.of(SqlText.literal(format.substring(start)), TEXT));
-        return Expr.of("concat(" + Comparisons.join(parts) + ')', TEXT, parts);
+        });
     }
 
-    /** A boolean is t or f here, other than with a cast. */
-    private static Expr output(Expr value) {
-        return value.type() == PgType.BOOL
-                ? Expr.of("(CASE " + value.sql() + " WHEN 0 THEN 'f' WHEN 1 THEN 't' END)", TEXT, value)
-                : Casts.text(value);
+    private static HexFormat hex(Arguments a) {
+        Errors.refuse(!a.text(1).equalsIgnoreCase("hex"), "this encoding", "use 'hex'");
+        return HexFormat.of();
     }
 
-    private static @Nullable Expr concat(String function, Call call, Casts casts) {
-        if (call.size() == 0) {
-            return null;
-        }
-        List<Expr> texts = call.arguments().stream()
-                .map(value -> output(Casts.settled(casts.coerce(value, TEXT))))
-                .toList();
-        return Expr.of(function + Comparisons.join(texts) + ')', TEXT, texts);
+    private static String latin(Arguments a, int index) {
+        return new String((byte[]) a.get(index), StandardCharsets.ISO_8859_1);
     }
 
-    /** Makes a JSON array of the parts. The separator becomes a control character, so that quotes cannot be confused with it. */
-    private static @Nullable Expr splitPart(Call call, Casts casts) {
-        if (call.size() != 3) {
-            return null;
+    private static int length(String text) {
+        return text.codePointCount(0, text.length());
+    }
+
+    /** Returns the characters between two positions from 0, as far as there are any. */
+    static String slice(String text, long from, long to) {
+        long start = Math.max(from, 0);
+        long end = Math.min(to, length(text));
+        return start >= end
+                ? ""
+                : text.substring(text.offsetByCodePoints(0, (int) start), text.offsetByCodePoints(0, (int) end));
+    }
+
+    private static String substring(String text, Arguments a) {
+        Errors.require(a.size() == 2 || a.whole(2) >= 0, "22011", "the length of a substring must not be negative");
+        return slice(text, a.whole(1) - 1, a.size() == 2 ? Long.MAX_VALUE : a.whole(1) - 1 + a.whole(2));
+    }
+
+    private static String padding(Arguments a) {
+        String fill = a.size() == 2 ? " " : a.text(2);
+        int missing = Values.sized(a.whole(1) - length(a.text(0)));
+        return fill.isEmpty() ? "" : slice(fill.repeat(missing / length(fill) + 1), 0, missing);
+    }
+
+    static List<String> split(String text, String separator) {
+        List<String> parts = new ArrayList<>();
+        HeapMeter meter = new HeapMeter();
+        int start = 0;
+        for (int at = text.indexOf(separator); at >= 0 && !separator.isEmpty(); at = text.indexOf(separator, start)) {
+            meter.allocated(Json.VALUE_BYTES);
+            parts.add(text.substring(start, at));
+            start = at + separator.length();
         }
-        Expr index = casts.coerce(call.argument(2), INT4);
-        if (index.sql().equals("0")) {
-            throw new PgException("22023", "fields are numbered from 1, or backwards from -1");
+        parts.add(text.substring(start));
+        return parts;
+    }
+
+    /** Joins the parts that are not null. */
+    static String join(List<?> parts, String separator) {
+        Values.sized((long) parts.size() * separator.length());
+        return parts.stream().filter(Objects::nonNull).map(String::valueOf).collect(Collectors.joining(separator));
+    }
+
+    private static String literal(String text) {
+        return (text.contains("\\") ? "E" : "") + SqlText.literal(text.replace("\\", "\\\\"));
+    }
+
+    private static String format(Arguments a) {
+        int[] used = {0};
+        return Pattern.compile("%.?").matcher(a.text(0)).replaceAll(found -> {
+            String kind = found.group();
+            Errors.refuse(!kind.matches("%[%sIL]"), kind + " in format", "use %s, %I, %L and %%");
+            Object value = kind.equals("%%") ? "%" : a.find(++used[0]);
+            Errors.require(used[0] < a.size(), "22023", "format has too few arguments");
+            Errors.require(value != null || !kind.equals("%I"), "22004", "a name must not be null");
+            String text = Objects.toString(value, "");
+            return Matcher.quoteReplacement(
+                    kind.equals("%I")
+                            ? Identifiers.quote(text)
+                            : !kind.equals("%L") ? text : value == null ? "NULL" : literal(text));
+        });
+    }
+
+    /** Converts a pattern of LIKE to one of GLOB, since the LIKE of SQLite ignores case. */
+    static String glob(String like, String escape) {
+        Errors.require(escape.length() <= 1, "22025", "the escape of LIKE must be one character");
+        StringBuilder glob = new StringBuilder();
+        for (int i = 0; i < like.length(); i++) {
+            boolean escaped = escape.indexOf(like.charAt(i)) == 0;
+            Errors.require(
+                    !escaped || ++i < like.length(),
+                    "22025",
+                    "the LIKE pattern ends with an escape character: double it");
+            char c = like.charAt(i);
+            glob.append(
+                    c == '%' && !escaped
+                            ? "*"
+                            : c == '_' && !escaped ? "?" : "*?[".indexOf(c) >= 0 ? "[" + c + ']' : String.valueOf(c));
         }
-        String parts = "'['||replace(json_quote(replace(#1,#2,char(1))),'\\u0001','\",\"')||']'";
-        String path = "iif(#3<0,'$[#'||#3||']','$['||(#3-1)||']')";
-        return Functions.of(
-                        "iif(#1 IS NULL OR #2 IS NULL OR #3 IS NULL,NULL,coalesce(json_extract(" + parts + ',' + path
-                                + "),''))",
-                        TEXT,
-                        TEXT,
-                        TEXT,
-                        INT4)
-                .translate(call, casts);
+        return glob.toString();
     }
 }

@@ -1,206 +1,173 @@
 package dev.corrosion.postgres.sql;
 
+import static dev.corrosion.postgres.type.PgType.DATE;
+import static dev.corrosion.postgres.type.PgType.INTERVAL;
+import static dev.corrosion.postgres.type.PgType.TIME;
+import static dev.corrosion.postgres.type.PgType.TIMESTAMP;
+import static dev.corrosion.postgres.type.PgType.TIMESTAMPTZ;
+
+import dev.corrosion.postgres.sql.Routine.Arguments;
 import dev.corrosion.postgres.type.Interval;
-import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
+import dev.corrosion.postgres.type.TimeZones;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.DoubleUnaryOperator;
 
-/** Functions of dates and times. */
+/** Arithmetic and casts of dates, times and intervals. */
 final class TimeFunctions {
-
-    /** Parts of formats of {@code to_char}, longer ones first, and those of SQLite. */
-    private static final List<Map.Entry<String, String>> FORMATS = List.of(
-            Map.entry("YYYY", "%Y"),
-            Map.entry("IYYY", "%G"),
-            Map.entry("HH24", "%H"),
-            Map.entry("HH12", "%I"),
-            Map.entry("DDD", "%j"),
-            Map.entry("MM", "%m"),
-            Map.entry("DD", "%d"),
-            Map.entry("HH", "%I"),
-            Map.entry("MI", "%M"),
-            Map.entry("SS", "%S"),
-            Map.entry("IW", "%V"),
-            Map.entry("ID", "%u"),
-            Map.entry("AM", "%p"),
-            Map.entry("PM", "%p"));
+    private static final long SECOND = 1_000_000;
+    private static final long DAY = 86_400 * SECOND;
 
     private TimeFunctions() {}
 
-    static void addTo(Map<String, Call.Function> functions) {
-        Functions.put(
-                functions,
-                Set.of("now", "transaction_timestamp", "statement_timestamp", "clock_timestamp"),
-                (call, casts) -> call.size() == 0 ? Times.now() : null);
-        functions.put("date_part", (call, casts) -> {
-            if (call.size() != 2) {
-                return null;
+    static void addTo(Routines t) {
+        t.sql("now() timestamptz", "replace(strftime('%Y-%m-%dT%H:%M:%fZ','now'),'.000Z','Z')");
+        t.java("+(date,int4) date", a -> ((LocalDate) a.get(0)).plusDays(a.whole(1)));
+        t.java("+(int4,date) date", a -> ((LocalDate) a.get(1)).plusDays(a.whole(0)));
+        t.java("-(date,int4) date", a -> ((LocalDate) a.get(0)).minusDays(a.whole(1)));
+        t.java("-(date,date) int4", a -> ChronoUnit.DAYS.between(moment(a, 1), moment(a, 0)));
+        t.java("+(date,time) timestamp", a -> ((LocalDate) a.get(0)).atTime((LocalTime) a.get(1)));
+        for (PgType type : List.of(DATE, TIME, TIMESTAMP, TIMESTAMPTZ)) {
+            String end = type == TIMESTAMPTZ ? ",zone) T" : type == DATE ? ") timestamp" : ") T";
+            t.of(type).java("+(T,interval" + end, a -> result(a, plus(moment(a, 0), a.interval(1))));
+            t.of(type).java("+(interval,T" + end, a -> result(a, plus(moment(a, 1), a.interval(0))));
+            t.of(type)
+                    .java(
+                            "-(T,interval" + end,
+                            a -> result(a, plus(moment(a, 0), a.interval(1).negated())));
+            t.of(type).java("::(timestamptz,zone) T", a -> result(a, moment(a, 0)));
+            t.of(type).java("::(timestamp" + (type == TIMESTAMPTZ ? end : ") T"), a -> result(a, moment(a, 0)));
+            if (type != DATE) {
+                t.of(type).java("-(T,T) interval", a -> {
+                    long micros = micros(a, 0) - micros(a, 1);
+                    return new Interval(0, (int) (micros / DAY), micros % DAY);
+                });
+                t.of(type).java("$fit(T,int4) T", a -> {
+                    long micros = Decimals.round(BigDecimal.valueOf(micros(a, 0)), a.whole(1) - 6)
+                            .longValue();
+                    Errors.refuse(type == TIME && micros == DAY, "the time 24:00", "keep its fraction");
+                    return result(a, at(micros));
+                });
             }
-            Expr part = extract(call.constant(0), casts.coerce(call.argument(1), PgType.TIMESTAMPTZ));
-            return Expr.of("CAST(" + part.sql() + " AS REAL)", PgType.FLOAT8, part);
-        });
-        functions.put("date_trunc", TimeFunctions::truncate);
-        functions.put("date_bin", TimeFunctions::bin);
-        functions.put("to_char", TimeFunctions::format);
-        functions.put(
-                "date",
-                (call, casts) -> call.size() == 1 ? casts.cast(call.argument(0), TypeName.of(PgType.DATE)) : null);
-        functions.put(
-                "to_timestamp",
-                (call, casts) -> call.size() == 1
-                        ? Functions.of(
-                                        "replace(strftime('%Y-%m-%dT%H:%M:%fZ',#1,'unixepoch'),'.000Z','Z')",
-                                        PgType.TIMESTAMPTZ, PgType.FLOAT8)
-                                .translate(call, casts)
-                        : null);
-    }
-
-    /** Translates {@code extract(field FROM time)}. */
-    static Expr extract(String field, Expr time) {
-        String part = field.toLowerCase(Locale.ROOT);
-        String sql = time.sql();
-        if (time.type() == PgType.INTERVAL) {
-            return ofInterval(part, time);
-        } else if (time.type() != null && !Types.isTime(time.type()) && !Types.isText(time.type())) {
-            throw new PgException(
-                    "42883", "function extract(unknown, " + time.type().typeName() + ") does not exist");
-        }
-        String second = "CAST(strftime('%S'," + sql + ")||rtrim(substr(" + sql + ",20),'Z') AS REAL)";
-        String number =
-                switch (part) {
-                    case "epoch" -> Times.epoch(sql);
-                    case "year" -> number("%Y", sql);
-                    case "month" -> number("%m", sql);
-                    case "day" -> number("%d", sql);
-                    case "hour" -> number("%H", sql);
-                    case "minute" -> number("%M", sql);
-                    case "second" -> second;
-                    case "milliseconds" -> "round(" + second + "*1000,3)";
-                    case "microseconds" -> "CAST(round(" + second + "*1000000) AS INTEGER)";
-                    case "dow" -> number("%w", sql);
-                    case "isodow" -> number("%u", sql);
-                    case "doy" -> number("%j", sql);
-                    case "week" -> number("%V", sql);
-                    case "isoyear" -> number("%G", sql);
-                    case "quarter" -> "((" + number("%m", sql) + "+2)/3)";
-                    case "decade" -> '(' + number("%Y", sql) + "/10)";
-                    case "timezone", "timezone_hour", "timezone_minute" -> "(0*" + number("%Y", sql) + ')';
-                    default -> throw unknownUnit(field);
-                };
-        return Expr.of(number, part.equals("epoch") ? PgType.FLOAT8 : PgType.NUMERIC, time)
-                .named("extract");
-    }
-
-    private static PgException unknownUnit(String field) {
-        return new PgException("22023", "unit \"" + field + "\" not recognized or not supported");
-    }
-
-    private static String number(String format, String sql) {
-        return "CAST(strftime('" + format + "'," + sql + ") AS INTEGER)";
-    }
-
-    private static Expr ofInterval(String part, Expr interval) {
-        if (part.equals("epoch")) {
-            String sql = interval.detail() instanceof Expr.Length length
-                    ? Times.seconds(length.interval())
-                    : interval.detail() instanceof Expr.Seconds seconds ? seconds.sql() : null;
-            if (sql != null) {
-                return Expr.of(sql, PgType.FLOAT8, interval).named("extract");
+            if (type == TIMESTAMP || type == TIMESTAMPTZ) {
+                t.of(type).java("::(date" + end, a -> result(a, moment(a, 0)));
+                t.of(type).java("date_bin(interval,T,T) T", TimeFunctions::bin);
             }
         }
-        throw new PgException("0A000", "of an interval only extract(epoch FROM a - b) is supported");
+        t.java(
+                "timezone(text,timestamptz) timestamp",
+                a -> LocalDateTime.ofInstant((Instant) a.get(1), zone(a.text(0))));
+        t.java(
+                "timezone(text,timestamp) timestamptz",
+                a -> TimeZones.instant((LocalDateTime) a.get(1), zone(a.text(0))));
+        t.java("to_timestamp(float8) timestamptz", a -> at(whole(
+                        (a.real(0) - (double) Values.EPOCH.toEpochSecond(ZoneOffset.UTC)) * SECOND))
+                .toInstant());
+        intervals(t.of(INTERVAL));
     }
 
-    private static @Nullable Expr truncate(Call call, Casts casts) {
-        if (call.size() != 2) {
-            return null;
-        }
-        Expr time = casts.coerce(call.argument(1), PgType.TIMESTAMPTZ);
-        boolean local = time.type() == PgType.TIMESTAMP;
-        String end = local ? "" : ":00Z";
-        String sql = time.sql();
-        String unit = call.constant(0).toLowerCase(Locale.ROOT);
-        String truncated =
-                switch (unit) {
-                    case "second" ->
-                        local
-                                ? Times.local("strftime('%Y-%m-%dT%H:%M:%S'," + sql + ')')
-                                : "strftime('%Y-%m-%dT%H:%M:%SZ'," + sql + ')';
-                    case "minute" -> "strftime('%Y-%m-%dT%H:%M" + end + "'," + sql + ')';
-                    case "hour" -> "strftime('%Y-%m-%dT%H:00" + end + "'," + sql + ')';
-                    case "day" -> "strftime('%Y-%m-%dT00:00" + end + "'," + sql + ')';
-                    case "week" -> "strftime('%Y-%m-%dT00:00" + end + "'," + sql + ",'weekday 0','-6 days')";
-                    case "month" -> "strftime('%Y-%m-01T00:00" + end + "'," + sql + ')';
-                    case "quarter" ->
-                        "strftime('%Y-%m-01T00:00" + end + "'," + sql + ",'start of month','-'||((" + number("%m", sql)
-                                + "+2)%3)||' months')";
-                    case "year" -> "strftime('%Y-01-01T00:00" + end + "'," + sql + ')';
-                    default -> throw unknownUnit(unit);
-                };
-        return Expr.of(truncated, local ? PgType.TIMESTAMP : PgType.TIMESTAMPTZ, time);
+    private static void intervals(Routines t) {
+        t.java("+(T,T) T", a -> a.interval(0).plus(a.interval(1)));
+        t.java("-(T,T) T", a -> a.interval(0).plus(a.interval(1).negated()));
+        t.java("-(T) T", a -> a.interval(0).negated());
+        t.java("*(T,float8) T", a -> scaled(a.interval(0), part -> part * a.real(1)));
+        t.java("*(float8,T) T", a -> scaled(a.interval(1), part -> part * a.real(0)));
+        t.java("/(T,float8) T", a -> scaled(NumberFunctions.divisible(a).interval(0), part -> part / a.real(1)));
+        t.java(
+                "$direction(T) int4",
+                a -> NumberFunctions.direction(TimeFields.seconds(a.interval(0)).signum()));
     }
 
-    /** Translates {@code date_bin(length, time, origin)} for lengths of whole seconds. */
-    private static @Nullable Expr bin(Call call, Casts casts) {
-        if (call.size() != 3) {
-            return null;
+    /** Abbreviations and offsets have other meanings here than in SET TIME ZONE. */
+    private static ZoneId zone(String name) {
+        if (name.equalsIgnoreCase("UTC") || name.equalsIgnoreCase("GMT") || name.equalsIgnoreCase("Z")) {
+            return ZoneOffset.UTC;
         }
-        Expr length = casts.coerce(call.argument(0), PgType.INTERVAL);
-        Interval interval =
-                length.detail() instanceof Expr.Length constant ? constant.interval() : new Interval(1, 0, 0);
-        long seconds = interval.days() * 86_400L + interval.micros() / 1_000_000;
-        if (interval.months() != 0 || interval.micros() % 1_000_000 != 0 || seconds <= 0) {
-            throw new PgException("0A000", "date_bin needs a constant interval of whole seconds, without months");
-        }
-        return Functions.of(
-                        "strftime('%Y-%m-%dT%H:%M:%SZ',CAST(floor((unixepoch(#1)-unixepoch(#2))/" + seconds
-                                + ".0) AS INTEGER)*" + seconds + "+unixepoch(#2),'unixepoch')",
-                        PgType.TIMESTAMPTZ,
-                        PgType.TIMESTAMPTZ,
-                        PgType.TIMESTAMPTZ)
-                .translate(Call.of("date_bin", call.argument(1), call.argument(2)), casts);
+        Errors.refuse(
+                !name.contains("/"), "AT TIME ZONE with an abbreviation or offset", "use a name like Europe/Berlin");
+        return TimeZones.named(name);
     }
 
-    private static @Nullable Expr format(Call call, Casts casts) {
-        if (call.size() != 2) {
-            return null;
+    /** Returns a date or time in the zone of the routine, which is UTC for one that needs none. */
+    static ZonedDateTime moment(Arguments a, int index) {
+        Object value = a.get(index);
+        if (value instanceof Instant instant) {
+            return instant.atZone(a.zone());
         }
-        Expr time = casts.coerce(call.argument(0), PgType.TIMESTAMPTZ);
-        if (Types.isNumber(time.type())) {
-            throw new PgException("0A000", "to_char is not supported for numbers; cast them to text");
+        return local(
+                value instanceof LocalDate date
+                        ? date.atStartOfDay()
+                        : value instanceof LocalTime time ? Values.EPOCH.with(time) : (LocalDateTime) value,
+                a.zone());
+    }
+
+    static ZonedDateTime local(LocalDateTime time, ZoneId zone) {
+        return TimeZones.instant(time, zone).atZone(zone);
+    }
+
+    /** Returns the part of a time that the result of the routine has. */
+    static Object result(Arguments a, ZonedDateTime time) {
+        return switch (a.routine().result()) {
+            case DATE -> time.toLocalDate();
+            case TIME -> time.toLocalTime();
+            case TIMESTAMP -> time.toLocalDateTime();
+            default -> time.toInstant();
+        };
+    }
+
+    private static long micros(Arguments a, int index) {
+        return ChronoUnit.MICROS.between(Values.EPOCH, moment(a, index));
+    }
+
+    private static ZonedDateTime at(long micros) {
+        return Values.EPOCH.plus(micros, ChronoUnit.MICROS).atZone(ZoneOffset.UTC);
+    }
+
+    /** Months and days are those of the calendar, so that a day may have 23 hours. */
+    private static ZonedDateTime plus(ZonedDateTime start, Interval length) {
+        ZonedDateTime time = start;
+        if (length.months() != 0) {
+            time = local(time.toLocalDateTime().plusMonths(length.months()), time.getZone());
         }
-        String format = call.constant(1);
-        StringBuilder sqlite = new StringBuilder();
-        int at = 0;
-        while (at < format.length()) {
-            int start = at;
-            for (Map.Entry<String, String> part : FORMATS) {
-                if (format.startsWith(part.getKey(), at)) {
-                    sqlite.append(part.getValue());
-                    at += part.getKey().length();
-                    break;
-                }
-            }
-            if (at == start) {
-                char c = format.charAt(at++);
-                int quote = c == '"' ? format.indexOf('"', at) : -1;
-                if (quote >= 0) {
-                    sqlite.append(format, at, quote);
-                    at = quote + 1;
-                } else if ((Character.isLetterOrDigit(c) && c != 'T') || c == '"') {
-                    throw new PgException(
-                            "0A000",
-                            "to_char does not support \"" + format.substring(start)
-                                    + "\"; it supports YYYY, MM, DD, HH24, MI and SS");
-                } else {
-                    sqlite.append(c == '%' ? "%%" : String.valueOf(c));
-                }
-            }
+        if (length.days() != 0) {
+            time = local(time.toLocalDateTime().plusDays(length.days()), time.getZone());
         }
-        return Expr.of("strftime(" + SqlText.literal(sqlite.toString()) + ',' + time.sql() + ')', PgType.TEXT, time);
+        return time.plus(length.micros(), ChronoUnit.MICROS);
+    }
+
+    private static Object bin(Arguments a) {
+        Interval length = a.interval(0);
+        long size = TimeFields.seconds(length).movePointRight(6).longValueExact();
+        Errors.refuse(
+                length.months() != 0 || size <= 0, "date_bin with this interval", "use a positive one without months");
+        return result(a, at(micros(a, 1) - Math.floorMod(micros(a, 1) - micros(a, 2), size)));
+    }
+
+    private static long whole(double number) {
+        if (!(Math.abs(number) < 0x1p63)) {
+            throw new ArithmeticException();
+        }
+        return (long) Math.rint(number);
+    }
+
+    /** A fraction of a month becomes days, of which it has 30, and a fraction of a day becomes a time. */
+    private static Interval scaled(Interval length, DoubleUnaryOperator factor) {
+        double months = factor.applyAsDouble(length.months());
+        double days = factor.applyAsDouble(length.days());
+        double moreDays = Math.rint(months % 1 * 30 * SECOND) / SECOND;
+        long rest = whole((days % 1 + moreDays % 1) * 86_400 * SECOND);
+        return new Interval(
+                Math.toIntExact((long) months),
+                Math.toIntExact((long) days + (long) moreDays + rest / DAY),
+                whole(factor.applyAsDouble((double) length.micros()) + (double) (rest % DAY)));
     }
 }

@@ -2,14 +2,26 @@ package dev.corrosion.postgres.sql;
 
 import dev.corrosion.postgres.sql.Token.Kind;
 import dev.corrosion.postgres.type.PgException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** Reads the tokens of a statement from left to right. */
 final class TokenReader {
 
+    private static final int MAX_DEPTH = 200;
+
+    /** Keywords that neither begin an operand nor are an alias without AS. */
+    private static final Set<String> RESERVED =
+            words("from where group having window order limit offset fetch for union intersect except on using join"
+                    + " left right full inner cross natural set returning with tablesample select to into and or then"
+                    + " else end when in is as asc desc");
+
     private final String sql;
     private final List<Token> tokens;
     private int at;
+    private int depth;
 
     TokenReader(String sql, List<Token> tokens) {
         this.sql = sql;
@@ -32,13 +44,12 @@ final class TokenReader {
         return token;
     }
 
-    int position() {
-        return at;
+    static Set<String> words(String text) {
+        return Set.of(text.split(" ", -1));
     }
 
-    /** Continues at a position that {@link #position} returned. */
-    void reset(int position) {
-        at = position;
+    boolean atReserved() {
+        return peek().kind() == Kind.WORD && RESERVED.contains(peek().text());
     }
 
     boolean isAtEnd() {
@@ -114,10 +125,43 @@ final class TokenReader {
                         : "syntax error at or near \"" + sql.substring(token.start(), token.end()) + '"');
     }
 
-    /** Returns the statement from a token to the one before the present one. */
-    String textSince(int position) {
-        return position == at
-                ? ""
-                : sql.substring(tokens.get(position).start(), tokens.get(at - 1).end());
+    /** Reads one of some keywords or sequences of keywords, and returns it. */
+    String oneOf(String... choices) {
+        for (String choice : choices) {
+            if (accept(choice.split(" ", -1))) {
+                return choice;
+            }
+        }
+        throw unexpected();
+    }
+
+    /** Reads items with commas between them. */
+    <T> List<T> list(Supplier<T> item) {
+        List<T> items = new ArrayList<>();
+        do {
+            items.add(item.get());
+        } while (accept(","));
+        return items;
+    }
+
+    /** Reads the closing parenthesis after something. */
+    <T> T closed(T read) {
+        expect(")");
+        return read;
+    }
+
+    /** Reads names in parentheses, if any follow. */
+    List<String> names() {
+        return accept("(") ? closed(list(this::name)) : List.of();
+    }
+
+    /** Begins a nested expression or query. */
+    void descend() {
+        Errors.require(
+                ++depth <= MAX_DEPTH, "54001", "the statement is nested more than " + MAX_DEPTH + " levels deep");
+    }
+
+    void ascend() {
+        depth--;
     }
 }

@@ -1,8 +1,13 @@
 package dev.corrosion.postgres.sql;
 
+import static dev.corrosion.postgres.type.PgType.FLOAT4;
+import static dev.corrosion.postgres.type.PgType.FLOAT8;
+import static dev.corrosion.postgres.type.PgType.INTERVAL;
+
 import dev.corrosion.postgres.sql.Token.Kind;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +35,19 @@ record TypeName(PgType type, String name, int length, int scale) {
 
     static TypeName of(PgType type) {
         return new TypeName(type, type.shortName(), -1, -1);
+    }
+
+    /** Returns the name of a result that is only a cast to this type. */
+    String label() {
+        return Objects.requireNonNullElse(type.element(), type).shortName();
+    }
+
+    /** The fields in {@code INTERVAL '1' DAY} change the meaning of the text. */
+    static void refuseFields(PgType type, TokenReader tokens) {
+        Errors.refuse(
+                type == INTERVAL && tokens.atAny("year", "month", "day", "hour", "minute", "second"),
+                "a unit after an interval",
+                "write it in the text, as in interval '1 day'");
     }
 
     boolean isObjectName() {
@@ -70,7 +88,11 @@ record TypeName(PgType type, String name, int length, int scale) {
             throw new PgException(
                     "42704", "type \"" + name + (array ? "[]" : "") + "\" does not exist or is not supported");
         }
-        return new TypeName(type, name, length, scale);
+        refuseFields(type, tokens);
+        if (name.equals("float") && length > 0 && !array) {
+            return of(length <= 24 ? FLOAT4 : FLOAT8);
+        }
+        return new TypeName(type, name, length < 0 && name.equals("bpchar") && !word.equals(name) ? 1 : length, scale);
     }
 
     private static @Nullable PgType find(String name) {

@@ -1,110 +1,115 @@
 package dev.corrosion.postgres.sql;
 
-import dev.corrosion.postgres.type.PgException;
+import static dev.corrosion.postgres.type.PgType.BYTEA;
+import static dev.corrosion.postgres.type.PgType.DATE;
+import static dev.corrosion.postgres.type.PgType.FLOAT4;
+import static dev.corrosion.postgres.type.PgType.FLOAT8;
+import static dev.corrosion.postgres.type.PgType.INT2;
+import static dev.corrosion.postgres.type.PgType.INT4;
+import static dev.corrosion.postgres.type.PgType.INT8;
+import static dev.corrosion.postgres.type.PgType.INTERVAL;
+import static dev.corrosion.postgres.type.PgType.JSON;
+import static dev.corrosion.postgres.type.PgType.JSONB;
+import static dev.corrosion.postgres.type.PgType.NUMERIC;
+import static dev.corrosion.postgres.type.PgType.TEXT;
+import static dev.corrosion.postgres.type.PgType.TIME;
+import static dev.corrosion.postgres.type.PgType.TIMESTAMP;
+import static dev.corrosion.postgres.type.PgType.TIMESTAMPTZ;
+import static dev.corrosion.postgres.type.PgType.UNKNOWN;
+import static dev.corrosion.postgres.type.PgType.UUID;
+
 import dev.corrosion.postgres.type.PgType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Rules of PostgreSQL about which types go together. */
 final class Types {
+    /** Each type converts to the later ones without a cast. */
+    static final List<PgType> NUMBERS = List.of(INT2, INT4, INT8, NUMERIC, FLOAT4, FLOAT8);
 
-    /** Types that can be compared with each other. */
-    enum Category {
-        NUMBER,
-        BOOLEAN,
-        /** Texts, and whatever SQLite stores as text. */
-        TEXT,
-        BYTES
-    }
+    static final List<PgType> TIMES = List.of(DATE, TIMESTAMP, TIMESTAMPTZ);
 
     private Types() {}
 
-    /** Returns null if the type is unknown or compares with all. */
-    static @Nullable Category category(@Nullable PgType type) {
-        if (type == null) {
-            return null;
-        }
+    /** Returns the type whose operators and functions a type uses. */
+    static PgType base(PgType type) {
         return switch (type) {
-            case INT2, INT4, INT8, FLOAT4, FLOAT8, NUMERIC, OID, XID -> Category.NUMBER;
-            case BOOL -> Category.BOOLEAN;
-            case BYTEA -> Category.BYTES;
-            case REGCLASS, REGTYPE, REGPROC, REGNAMESPACE, UNKNOWN, RECORD, VOID -> null;
-            default -> Category.TEXT;
+            case VARCHAR, BPCHAR, NAME, CHAR, PG_NODE_TREE, ACLITEM -> TEXT;
+            case OID, XID -> INT8;
+            case REGCLASS, REGTYPE, REGPROC, REGNAMESPACE -> UNKNOWN;
+            case VARCHAR_ARRAY, BPCHAR_ARRAY, NAME_ARRAY, CHAR_ARRAY, ACLITEM_ARRAY, REGTYPE_ARRAY -> PgType.TEXT_ARRAY;
+            case OID_ARRAY, OIDVECTOR -> PgType.INT8_ARRAY;
+            case INT2VECTOR -> PgType.INT2_ARRAY;
+            default -> type;
         };
     }
 
-    static boolean isNumber(@Nullable PgType type) {
-        return category(type) == Category.NUMBER;
+    static boolean isInteger(PgType type) {
+        return type == INT2 || type == INT4 || base(type) == INT8;
     }
 
-    static boolean isInteger(@Nullable PgType type) {
-        return type == PgType.INT2 || type == PgType.INT4 || type == PgType.INT8 || type == PgType.OID;
+    static boolean isArray(PgType type) {
+        return base(type).element() != null;
     }
 
-    static boolean isFloat(@Nullable PgType type) {
-        return type == PgType.FLOAT4 || type == PgType.FLOAT8;
+    /** Returns the type of the elements; {@code UNKNOWN} if it is no array. */
+    static PgType element(PgType type) {
+        PgType element = type.element();
+        return element != null
+                ? element
+                : type == PgType.INT2VECTOR ? INT2 : type == PgType.OIDVECTOR ? PgType.OID : UNKNOWN;
     }
 
-    static boolean isText(@Nullable PgType type) {
-        return type == PgType.TEXT || type == PgType.VARCHAR || type == PgType.BPCHAR || type == PgType.NAME;
-    }
-
-    /** Returns whether the type has a date and a time. */
-    static boolean isTimestamp(@Nullable PgType type) {
-        return type == PgType.TIMESTAMP || type == PgType.TIMESTAMPTZ;
-    }
-
-    static boolean isTime(@Nullable PgType type) {
-        return isTimestamp(type) || type == PgType.DATE;
-    }
-
-    /** Returns the type of arithmetic with two numbers; null if it is unknown. */
-    static @Nullable PgType ofArithmetic(@Nullable PgType left, @Nullable PgType right) {
-        if (left == null || right == null) {
-            return null;
+    static PgType array(PgType element) {
+        PgType array = base(element) == UNKNOWN ? PgType.TEXT_ARRAY : element.array();
+        if (array == null || element == BYTEA) {
+            throw Errors.unsupported("an array of " + element.typeName(), "use rows or JSON");
         }
-        if (isInteger(left) && isInteger(right)) {
-            return left == PgType.INT8 || right == PgType.INT8 ? PgType.INT8 : left == PgType.INT2 ? right : left;
-        }
-        return isFloat(left) || isFloat(right) ? PgType.FLOAT8 : PgType.NUMERIC;
+        return array;
     }
 
-    /** Returns the type that the branches of CASE, COALESCE, UNION and the like have in common. */
-    static @Nullable PgType common(List<Expr> parts) {
-        PgType common = null;
-        boolean unknown = false;
-        for (Expr part : parts) {
-            if (part.isUntyped() || part.type() == PgType.UNKNOWN) {
-                continue;
-            }
-            if (part.type() == null) {
-                unknown = true;
-            } else if (common == null || common == part.type()) {
-                common = part.type();
-            } else {
-                common = common(common, part.type());
-            }
-        }
-        return unknown ? null : common;
+    /** Returns whether applications store the same value in several forms. */
+    static boolean hasForms(PgType type) {
+        return TIMES.contains(type) || type == TIME || type == NUMERIC || type == JSONB || type == INTERVAL;
     }
 
-    private static PgType common(PgType first, PgType second) {
-        if (isNumber(first) && isNumber(second)) {
-            boolean integers = isInteger(first) && isInteger(second);
-            return integers
-                    ? PgType.INT8
-                    : first == PgType.FLOAT8 || second == PgType.FLOAT8 ? PgType.FLOAT8 : PgType.NUMERIC;
+    /** Returns whether SQLite needs a collation of {@link SqlFunctions} to compare values. */
+    static boolean isCollated(PgType type) {
+        return type == NUMERIC || type == JSONB || type == INTERVAL || isArray(type);
+    }
+
+    /** Returns whether PostgreSQL converts a value without a cast. */
+    static boolean widens(PgType from, PgType to) {
+        if (isArray(from) && isArray(to)) {
+            return widens(element(from), element(to));
         }
-        Category category = category(first);
-        if (category != null && category(second) != null && category != category(second)) {
-            throw new PgException(
-                    "42804",
-                    "types " + first.typeName() + " and " + second.typeName()
-                            + " cannot be matched; cast one of the values");
+        List<PgType> family = TIMES.contains(from) ? TIMES : NUMBERS;
+        int rank = family.indexOf(base(from));
+        return base(from) == base(to) || (rank >= 0 && rank < family.indexOf(base(to)));
+    }
+
+    /** Returns the type to which both convert; null if there is none. */
+    static @Nullable PgType common(PgType first, PgType second) {
+        if (first == second) {
+            return first;
+        } else if (base(first) == UNKNOWN || base(second) == UNKNOWN) {
+            PgType known = base(first) == UNKNOWN ? second : first;
+            return NUMBERS.contains(base(known)) ? UNKNOWN : known;
+        } else if (base(first) == base(second)) {
+            return base(first);
         }
-        if (isTime(first) && isTime(second)) {
-            return first == PgType.DATE ? second : second == PgType.DATE ? first : PgType.TIMESTAMPTZ;
-        }
-        return PgType.TEXT;
+        return widens(first, second) ? second : widens(second, first) ? first : null;
+    }
+
+    /** Returns whether a value may be taken for a type that applications keep in columns declared as TEXT. */
+    static boolean mayHold(Expr text, PgType type) {
+        return base(text.type()) == TEXT
+                && text.contains(Expr.Column.class::isInstance)
+                && (TIMES.contains(type) || type == UUID || type == JSONB || type == JSON);
+    }
+
+    static Expr comparable(Expr value) {
+        Errors.require(value.type() != JSON, "42883", "values of type json cannot be compared; cast them to jsonb");
+        return value;
     }
 }

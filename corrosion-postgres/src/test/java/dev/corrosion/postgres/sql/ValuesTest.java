@@ -43,6 +43,7 @@ class ValuesTest {
             for (String sql : resource("tables.sql").strip().split(";\n", -1)) {
                 statement.execute(sql);
             }
+            new SqlFunctions().install(database);
             return SchemaTables.read(database);
         } catch (SQLException e) {
             throw new IllegalStateException(e);

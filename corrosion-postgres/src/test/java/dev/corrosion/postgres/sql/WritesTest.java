@@ -26,6 +26,7 @@ class WritesTest {
     @BeforeEach
     void open() throws SQLException {
         database = DriverManager.getConnection("jdbc:sqlite::memory:");
+        new SqlFunctions().install(database);
         try (Statement statement = database.createStatement()) {
             statement.execute(
                     "CREATE TABLE notes (id TEXT PRIMARY KEY, size INTEGER DEFAULT 7, at TIMESTAMP, active BOOLEAN)");
@@ -137,12 +138,13 @@ class WritesTest {
         try (Statement statement = database.createStatement()) {
             statement.execute("CREATE INDEX notes_at ON notes (at)");
         }
+        translator = new SqlTranslator(SchemaTables.read(database));
         assertThat(
                         run("EXPLAIN SELECT id FROM notes WHERE at >= now() - interval '1 hour' AND at < '2026-03-01T00:00:00Z'")
                                 .toString())
                 .contains("notes_at (at>? AND at<?)");
         assertThat(run("EXPLAIN SELECT id FROM notes ORDER BY at DESC LIMIT 5").toString())
-                .contains("USING INDEX")
-                .doesNotContain("B-TREE");
+                .contains("notes_at (at>? AND at<?)")
+                .doesNotContain("SCAN");
     }
 }
