@@ -7,10 +7,12 @@ import dev.corrosion.cli.TestAgent.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -213,10 +215,12 @@ class TemplateTests {
     }
 
     @Test
+    @Tag("long")
     void repeatsFailedRenderingWithoutChangeOfData() throws Throwable {
         whileFollowing(failingOnce("{ echo '{% for %}' > nginx.peb; false; }"), () -> {
             awaitRuns(2); // follows an attempt with the invalid template
-            Files.writeString(template, "mended");
+            Files.move(
+                    Files.writeString(directory.resolve("next"), "mended"), template, StandardCopyOption.ATOMIC_MOVE);
             await().untilAsserted(() -> assertThat(target).hasContent("mended"));
         });
     }
