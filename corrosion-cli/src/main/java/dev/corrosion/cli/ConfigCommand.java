@@ -110,6 +110,17 @@ final class ConfigCommand {
                     key);
         }
 
+        Statement removeElements(Place place, String list) {
+            // The colon follows the digits.
+            return Statement.of(
+                    "DELETE FROM config" + WHERE + " AND key > ? AND key < ?",
+                    namespace,
+                    place.application(),
+                    place.profile(),
+                    list + "[0",
+                    list + "[:");
+        }
+
         Statement put(Place place, String key, String value) {
             return Statement.of(
                     "INSERT INTO config (namespace, application, profile, key, value, format) VALUES (?, ?, ?, ?, ?, 'value')"

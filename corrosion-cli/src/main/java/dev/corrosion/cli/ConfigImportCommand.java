@@ -66,9 +66,19 @@ final class ConfigImportCommand extends AgentCommand {
         if (wanted.isEmpty()) {
             throw new CorrosionException(file + " has no values");
         }
-        Map<Key, Row> present = present(client);
         List<String> applications = layout.applications();
         boolean prunes = prune == null ? isFolder : prune;
+        Map<Key, Row> present;
+        try {
+            present = present(client);
+        } catch (CorrosionException e) {
+            if (dryRun || prunes || !String.valueOf(e.getMessage()).contains("lacks the scope read")) {
+                throw e;
+            }
+            write(client, removalsWithoutReading(layout, wanted), wanted);
+            note(wanted.size() + " values set; other rows still apply, and cannot be listed without the scope read");
+            return SUCCESS;
+        }
         List<Key> removed = new ArrayList<>();
         List<Key> kept = new ArrayList<>();
         List<Key> ofOthers = new ArrayList<>();
@@ -85,7 +95,12 @@ final class ConfigImportCommand extends AgentCommand {
             printDifference(present, removed, wanted);
             note("Nothing was written (--dry-run)");
         } else {
-            write(client, removed, wanted);
+            write(
+                    client,
+                    removed.stream()
+                            .map(key -> scope.remove(key.place(), key.name()))
+                            .toList(),
+                    wanted);
             if (!removed.isEmpty()) {
                 printDifference(present, removed, Map.of());
             }
@@ -129,9 +144,22 @@ final class ConfigImportCommand extends AgentCommand {
         return present;
     }
 
-    private void write(CorrosionClient client, List<Key> removed, Map<Key, String> wanted) {
-        List<Statement> statements = new ArrayList<>();
-        removed.forEach(key -> statements.add(scope.remove(key.place(), key.name())));
+    /** Removes the lists that the file replaces, in the file's spelling. */
+    private List<Statement> removalsWithoutReading(ConfigLayout layout, Map<Key, String> wanted) {
+        return wanted.keySet().stream()
+                .map(key -> new Key(key.place(), key.name().replaceFirst("\\[0].*", "")))
+                .distinct()
+                .filter(list -> layout.covers(list.place(), list.name()))
+                .flatMap(list -> wanted.containsKey(list)
+                        ? Stream.of(scope.removeElements(list.place(), list.name()))
+                        : Stream.of(
+                                scope.removeElements(list.place(), list.name()),
+                                scope.remove(list.place(), list.name())))
+                .toList();
+    }
+
+    private void write(CorrosionClient client, List<Statement> removals, Map<Key, String> wanted) {
+        List<Statement> statements = new ArrayList<>(removals);
         wanted.forEach((key, value) -> statements.add(scope.put(key.place(), key.name(), value)));
         client.write(statements.toArray(Statement[]::new));
     }

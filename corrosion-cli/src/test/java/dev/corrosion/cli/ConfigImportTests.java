@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Statement;
 import dev.corrosion.cli.TestAgent.Result;
+import dev.corrosion.http.AccessToken;
+import dev.corrosion.http.HttpApiLimits;
+import dev.corrosion.http.HttpApiOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -152,6 +156,24 @@ class ConfigImportTests {
             assertThat(result.err()).contains("orders-prod.yml", refusal.get(1));
         }
         assertThat(rows()).isEmpty();
+    }
+
+    @Test
+    void tokenThatCannotReadReplacesLists(@TempDir Path directory) throws IOException {
+        String secret = "writer-0123456789abcdef";
+        AccessToken token = new AccessToken("writer", secret, Set.of(AccessToken.Scope.WRITE), Set.of());
+        try (TestAgent guarded =
+                new TestAgent(directory, "", new HttpApiOptions(List.of(token), true, HttpApiLimits.DEFAULT))) {
+            for (String text : List.of("{a: [1, 2], b: x, c: [1], d: 1}", "{a: [1], b: [1], c: x}")) {
+                assertThat(ConfigEnvironments.config(guarded, "import", file("a.yml", text), "--token", secret)
+                                .err())
+                        .contains("values set");
+            }
+            assertThat(ConfigEnvironments.config(guarded, "import", folder, "--token", secret)
+                            .err())
+                    .contains("lacks the scope read");
+            assertThat(guarded.values("SELECT key FROM config ORDER BY 1")).containsExactly("a[0]", "b[0]", "c", "d");
+        }
     }
 
     @Test
