@@ -25,6 +25,9 @@ import reactor.core.Disposable;
 @SuppressWarnings("FutureReturnValueIgnored") // each outcome is handled on the thread of the node
 public final class ApplicationDelivery {
 
+    /** Time in which the witness reports what happened before the listener followed the result. */
+    private static final Duration OVERLAP = Duration.ofSeconds(1);
+
     private final DeliveryNode node;
     private final DeliveryOptions options;
     private final List<String> columns;
@@ -35,6 +38,9 @@ public final class ApplicationDelivery {
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private final Table notes = new Table();
     private final Table instances = new Table();
+    private final Witness witness;
+    private CompletionStage<?> stored = CompletableFuture.allOf();
+    private @Nullable String nodeName;
     private @Nullable List<Member> members;
     private boolean isDiscovering = true;
 
@@ -46,6 +52,9 @@ public final class ApplicationDelivery {
     private volatile boolean isEnding;
     private volatile @Nullable SharedDelivery running;
     private volatile @Nullable String name;
+
+    /** Name according to what this node knows, before the listener runs. */
+    private volatile String likelyName;
 
     private final class Table implements ResultFeed.Listener {
 
@@ -70,8 +79,15 @@ public final class ApplicationDelivery {
         this.options = options;
         this.columns = List.copyOf(columns);
         this.handler = handler;
+        this.likelyName = options.name();
         this.log = new DeliveryLog(options.name());
         this.query = RowState.query(options.query(), options.key(), columns);
+        this.witness = new Witness(
+                node, options, log, () -> options.kind() == DeliveryOptions.Kind.ALL_ROWS || begun.isDone());
+        if (options.kind() == DeliveryOptions.Kind.RUNS) {
+            witness.dispose();
+        }
+        subscriptions.add(witness);
     }
 
     /**
@@ -95,19 +111,22 @@ public final class ApplicationDelivery {
         node.query(Note.select(both.plain(), both.qualified()))
                 .thenApply(this::names)
                 .thenAccept(known -> {
-                    if (known.hasBegun(known.choose(Set.of()))) {
+                    likelyName = known.choose(Set.of());
+                    if (known.hasBegun(likelyName)) {
                         begun.complete(null);
                     }
                 });
-        if (options.group().isEmpty()) {
-            run(options);
-        } else {
-            new SyncWait(node, options.joinTimeout(), log).first(() -> open(both));
-        }
+        witness.open();
+        new SyncWait(node, options.joinTimeout(), log).first(() -> open(both));
     }
 
     private void open(Names both) {
         if (isEnding) {
+            return;
+        }
+        witness.watch(true);
+        if (options.group().isEmpty()) {
+            run(both.under(both.plain()));
             return;
         }
         subscriptions.add(node.members()
@@ -143,8 +162,9 @@ public final class ApplicationDelivery {
             return;
         }
         Names names = names(notes.rows.values());
-        if (!names.has(Note.CLAIMS)) {
-            write(List.of(Note.add(node, names.plain(), Note.CLAIMS, options.group(), 0)), () -> {});
+        likelyName = names.choose(Set.of());
+        if (!names.has(Note.CLAIMS) && !names.has(Note.YIELDS)) {
+            claim(names, known);
             return;
         }
         List<Row> others = names.isHolder() ? List.of() : live(known);
@@ -153,7 +173,8 @@ public final class ApplicationDelivery {
         }
         String wanted = names.choose(others.stream()
                 .filter(other -> !Names.hasTag(String.valueOf(other.get("run"))))
-                .map(other -> RowState.query(other.getLong("query")))
+                .map(other ->
+                        nodeName(other, known).equals(options.group()) ? query : RowState.query(other.getLong("query")))
                 .collect(Collectors.toSet()));
         SharedDelivery present = running;
         if (present == null) {
@@ -163,6 +184,32 @@ public final class ApplicationDelivery {
             isMoving = true;
             after(present.stop(), () -> running = null);
         }
+    }
+
+    /** Nodes are called like their application by default. Nothing else tells another application from an update of the query. */
+    private void claim(Names names, List<Member> known) {
+        List<Row> others = names.isDoubtful() ? live(known) : List.of();
+        if (others == null) {
+            return;
+        }
+        if (!others.isEmpty() && nodeName == null) {
+            after(node.status().thenAcceptAsync(status -> nodeName = status.name(), node::execute), () -> {});
+            return;
+        }
+        boolean yields = !others.isEmpty()
+                && options.group().equals(nodeName)
+                && others.stream()
+                        .map(other -> nodeName(other, known))
+                        .noneMatch(other -> other.equals("node") || other.contains(options.group()));
+        write(List.of(Note.add(node, names.plain(), yields ? Note.YIELDS : Note.CLAIMS, options.group(), 0)), () -> {});
+    }
+
+    private static String nodeName(Row instance, List<Member> known) {
+        return known.stream()
+                .filter(member -> member.id().toString().equals(instance.get("node")))
+                .map(Member::name)
+                .findFirst()
+                .orElse("");
     }
 
     /** Returns the other instances that run under the plain name, or null if that is not known yet. */
@@ -188,6 +235,8 @@ public final class ApplicationDelivery {
         Runnable start = () -> {
             if (!names.isHolder()) {
                 log.named(names, wanted);
+            } else if (names.isDoubtful()) {
+                log.takesOver();
             }
             run(names.under(wanted));
         };
@@ -203,7 +252,8 @@ public final class ApplicationDelivery {
             pause(Duration.ofNanos(Instances.SETTLING_NANOS));
         } else {
             int first = names.knowsQuery(Note.QUERY) ? 0 : query;
-            write(List.of(Note.add(node, wanted, Note.USES, options.group(), first)), start);
+            Statement uses = Note.add(node, wanted, Note.USES, options.group(), first);
+            write(names.isDoubtful() ? List.of(uses, names.backUp()) : List.of(uses), start);
         }
     }
 
@@ -237,10 +287,46 @@ public final class ApplicationDelivery {
         SharedDelivery delivery = SharedDelivery.start(node, named, columns, handler);
         running = delivery;
         name = named.name();
-        delivery.begun().thenRun(() -> begun.complete(null));
+        delivery.onFound(witness::leaveOut);
+        delivery.begun().thenRun(() -> {
+            begun.complete(null);
+            node.schedule(OVERLAP, () -> {
+                if (!isEnding) {
+                    storeWitnessed(named.name());
+                }
+            });
+        });
         if (isEnding) {
             delivery.close();
         }
+    }
+
+    private CompletionStage<?> storeWitnessed(String listener) {
+        List<Statement> all = witness.end(listener, query);
+        for (int from = 0; from < all.size(); from += Departures.MAX_BATCH) {
+            List<Statement> batch = all.subList(from, Math.min(all.size(), from + Departures.MAX_BATCH));
+            CompletableFuture<Void> next = new CompletableFuture<>();
+            stored.thenRun(() -> store(batch, next));
+            stored = next;
+        }
+        return stored;
+    }
+
+    private void store(List<Statement> batch, CompletableFuture<Void> done) {
+        node.write(batch)
+                .whenComplete((written, failure) -> node.execute(() -> {
+                    log.written(failure);
+                    if (failure == null || isEnding) {
+                        done.complete(null);
+                    } else {
+                        node.schedule(Duration.ofSeconds(1), () -> store(batch, done));
+                    }
+                }));
+    }
+
+    /** Completes when it sees the rows that enter and leave the result, though it may not deliver them yet. */
+    public CompletionStage<Void> watching() {
+        return witness.watching();
     }
 
     /** Returns the name of the listener in the tables; null until it is known, and while it changes. Thread-safe. */
@@ -265,7 +351,9 @@ public final class ApplicationDelivery {
                 .thenComposeAsync(
                         now -> {
                             SharedDelivery present = end();
-                            return present == null ? CompletableFuture.allOf() : present.stop();
+                            String last = name;
+                            return storeWitnessed(last == null ? likelyName : last)
+                                    .thenCompose(done -> present == null ? CompletableFuture.allOf() : present.stop());
                         },
                         node::execute);
     }

@@ -418,10 +418,10 @@ final class Backlog {
     /**
      * Begins the next row of this instance. Of one row, only one state is handled at a time.
      *
-     * @param pending whether this instance has something to write about a row
+     * @param pending whether this instance must write something before this work
      */
     @Nullable
-    Work begin(Predicate<String> pending, long now) {
+    Work begin(Predicate<Work> pending, long now) {
         while (nextTime() <= now) {
             BacklogRow entry = delayed.remove().entry();
             entry.delayedUntil = 0;
@@ -440,7 +440,7 @@ final class Backlog {
                     continue;
                 }
                 Work work = entry.next(query);
-                if (work.cause().needsProof() && pending.test(entry.key)) {
+                if (pending.test(work)) {
                     parked.add(entry);
                     continue;
                 }

@@ -216,6 +216,12 @@ final class DeliveryLog {
                             + " update Corrosion on them, and set spring.application.name",
                     listener,
                     names.holder());
+        } else if (names.holder().isEmpty()) {
+            log.warn(
+                    "Listener {} is called {} in the cluster, since nodes of another name have run it with another query and an"
+                            + " earlier version of Corrosion. If that was this application, set group to the name of those nodes",
+                    listener,
+                    stored);
         } else {
             log.info(
                     "Listener {} is called {} in the cluster, since application {} has one of that name. To share the work with"
@@ -225,6 +231,22 @@ final class DeliveryLog {
                     names.holder(),
                     names.holder());
         }
+    }
+
+    void takesOver() {
+        log.warn(
+                "Listener {} takes over from instances with another query that did not tell their application, and delivers all"
+                        + " rows that only the new query has. If they belong to another application, that one gets no rows now:"
+                        + " update Corrosion there, or rename this listener",
+                listener);
+    }
+
+    void tooManyBeforeBegin() {
+        log.error(
+                "Listener {} has not begun, and {} rows have changed. Further ones that leave its result are lost unless another"
+                        + " instance sees them: see whether this node is synced and can write",
+                listener,
+                Departures.MAX_UNSTORED);
     }
 
     void synced() {

@@ -193,7 +193,7 @@ final class DeliveryState {
         int concurrency = options.concurrency();
         while (calls.size() < concurrency
                 && outbox.size() + calls.size() < outbox.maxUnsaved(concurrency, backlog.size())) {
-            Work work = backlog.begin(outbox::isPending, now);
+            Work work = backlog.begin(outbox::delays, now);
             if (work == null) {
                 return;
             }

@@ -68,6 +68,10 @@ public final class DeliveryTables {
     private static final String REPLACE = "content = excluded.content, error = excluded.error,"
             + " attempts = excluded.attempts, failed_at = excluded.failed_at, retry = excluded.retry";
 
+    private static final String HAS_LEFT = " (the row has left the result)";
+    private static final String GIVEN_UP =
+            " WHERE listener = ?1 AND row_key = ?2 AND change = 'INSERT' AND retry = 0 AND attempts > 0 AND NOT instr(error, ?3)";
+
     private static final int MAX_ERROR = 1000;
 
     private final String listener;
@@ -103,8 +107,24 @@ public final class DeliveryTables {
     /** Returns a query for {@code handled}, and for {@code asked}: whether the request of this work is still there. */
     Statement proof(Work work, long millis) {
         List<Long> unless = work.cause().unless();
-        String handled = unless.isEmpty() ? "0" : receipts.exist(unless, millis);
-        return aboutRequest("SELECT " + handled + " AS handled, count(*) AS asked FROM " + FAILED, work);
+        String select = " AS handled, count(*) AS asked FROM " + FAILED;
+        return unless.isEmpty()
+                ? aboutRequest("SELECT 0" + select, work)
+                : aboutRequest(
+                        "SELECT " + receipts.exist(millis) + select,
+                        work,
+                        unless.get(0),
+                        unless.get(unless.size() - 1));
+    }
+
+    /** Returns a query for the INSERT of a row that was given up, unless the row has left since. */
+    Statement givenUp(String key) {
+        return Statement.of("SELECT change, content, error FROM " + FAILED + GIVEN_UP, listener, key, HAS_LEFT);
+    }
+
+    /** Returns a statement that notes that such a row has left. */
+    Statement hasLeft(String key) {
+        return Statement.of("UPDATE " + FAILED + " SET error = error || ?3" + GIVEN_UP, listener, key, HAS_LEFT);
     }
 
     /** Returns a statement that deletes the request of this work. */
@@ -117,7 +137,7 @@ public final class DeliveryTables {
         return aboutRequest("UPDATE " + FAILED + " SET retry = 0, error = ?5", work, reason);
     }
 
-    private Statement aboutRequest(String sql, Work work, String... more) {
+    private Statement aboutRequest(String sql, Work work, Object... more) {
         Request request = work.cause().request();
         List<@Nullable Object> values = new ArrayList<>();
         Collections.addAll(values, listener, work.key());
@@ -234,10 +254,10 @@ public final class DeliveryTables {
     }
 
     /** Only the owner of a row replaces what waits, or what was given up with the same content. */
-    private Statement store(Batch.Stored row, long millis) {
+    Statement store(Batch.Stored row, long millis) {
         return Statement.of(
-                "INSERT INTO " + FAILED + " SELECT ?1, ?2, 'INSERT', ?3, iif(handled, ?4, ?5), 0, ?6, ?7"
-                        + " FROM (SELECT " + receipts.exist(row.states(), millis)
+                "INSERT INTO " + FAILED + " SELECT ?1, ?2, 'INSERT', ?3, iif(handled, ?4, ?9), 0, ?10, ?7"
+                        + " FROM (SELECT " + receipts.exist(millis)
                         + " AS handled) WHERE ?8 OR NOT handled"
                         + " ON CONFLICT DO UPDATE SET change = 'INSERT', " + REPLACE
                         + " WHERE ?8 OR (retry = 0 AND content IS NOT excluded.content)",
@@ -245,10 +265,12 @@ public final class DeliveryTables {
                 row.key(),
                 RowJson.encode(row.row()),
                 Request.AGAIN,
-                row.reason(),
-                Instant.ofEpochMilli(millis).toString(),
+                row.states().get(0),
+                row.states().get(row.states().size() - 1),
                 row.waits(),
-                row.isOwn());
+                row.isOwn(),
+                row.reason(),
+                Instant.ofEpochMilli(millis).toString());
     }
 
     /** An INSERT that is listed stays one: its retry is followed by the later changes of the row. */

@@ -23,7 +23,7 @@ final class Departures {
     /** Maximum number of rows that an instance holds while it cannot write. */
     static final int MAX_UNSTORED = 100_000;
 
-    private static final int MAX_BATCH = 500;
+    static final int MAX_BATCH = 500;
     private static final long OWNER_NANOS = Duration.ofMillis(200).toNanos();
     private static final long WITNESS_NANOS = Duration.ofSeconds(3).toNanos();
 

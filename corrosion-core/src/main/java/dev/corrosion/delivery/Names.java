@@ -32,13 +32,13 @@ record Names(DeliveryOptions options, int query, List<Note> notes) {
         return options.group() + "/" + options.name();
     }
 
-    /** Returns the application that has the plain name. */
+    /** Returns the application that has the plain name; empty if this one has left it to an earlier version. */
     String holder() {
         return notes.stream()
                 .filter(note -> note.is(plain(), Note.CLAIMS))
                 .min(Note.ORDER)
                 .map(Note::author)
-                .orElse(options.group());
+                .orElse(has(Note.YIELDS) ? "" : options.group());
     }
 
     boolean isHolder() {
@@ -58,6 +58,22 @@ record Names(DeliveryOptions options, int query, List<Note> notes) {
     /** Returns whether a note of this kind names the present query. */
     boolean knowsQuery(String kind) {
         return notes.stream().anyMatch(note -> note.is(plain(), kind) && note.query() == query);
+    }
+
+    /** Returns whether only instances that tell no application have used the plain name, and with other queries. */
+    boolean isDoubtful() {
+        return options.kind() != DeliveryOptions.Kind.RUNS
+                && hasBegun(plain())
+                && !knowsQuery(Note.QUERY)
+                && notes.stream().noneMatch(note -> note.is(plain(), Note.USES));
+    }
+
+    /** Returns a statement that keeps their marks for the case that they are another application's. */
+    Statement backUp() {
+        return Statement.of(
+                "INSERT INTO corrosion_deliveries SELECT ?1 || ' before', row_key, state FROM corrosion_deliveries"
+                        + " WHERE listener = ?1 ON CONFLICT DO NOTHING",
+                plain());
     }
 
     /** Returns whether marks under the plain name may be this application's. */
@@ -122,6 +138,11 @@ record Names(DeliveryOptions options, int query, List<Note> notes) {
                 Statement.of(
                         "INSERT INTO corrosion_deliveries SELECT ?2, row_key, state FROM corrosion_deliveries"
                                 + " WHERE listener = ?1 AND state & 0xffffff NOT IN (" + foreign + ")" + once,
+                        plain(),
+                        qualified()),
+                Statement.of(
+                        "INSERT INTO corrosion_deliveries SELECT ?2, row_key, state FROM corrosion_deliveries"
+                                + " WHERE listener = ?1 || ' before'" + once,
                         plain(),
                         qualified()),
                 Statement.of(

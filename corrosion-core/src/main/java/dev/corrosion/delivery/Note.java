@@ -21,6 +21,9 @@ record Note(String listener, String kind, String author, long query, String rank
     /** The application has a listener of this name. */
     static final String CLAIMS = "claims";
 
+    /** The application leaves the name to another one, which runs an earlier version and so cannot claim it. */
+    static final String YIELDS = "yields";
+
     /** The application runs under this name. With a query, it was the first to use that. */
     static final String USES = "uses";
 

@@ -117,6 +117,20 @@ final class Outbox {
         return isUnsaved(key) || stored.containsKey(key) || storing.contains(key) || retried.contains(key);
     }
 
+    /** Returns whether work depends on something that is not in the database yet. */
+    boolean delays(Work work) {
+        if (work.cause().needsProof()) {
+            return isPending(work.key());
+        }
+        Batch writing = sent;
+        return work.state() == RowState.NONE
+                && (has(failures, work.key()) || (writing != null && has(writing.failures(), work.key())));
+    }
+
+    private static boolean has(List<Batch.Failure> list, String key) {
+        return list.stream().anyMatch(failure -> failure.work().key().equals(key));
+    }
+
     /** Returns whether a mark of this row is not in the database yet. */
     boolean isUnsaved(String key) {
         Batch writing = sent;

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 
 /**
  * Proof that a row was handled before its mark was deleted. An instance may see a row enter and leave and never see its mark, since
@@ -61,24 +60,17 @@ final class Receipts {
     }
 
     /**
-     * Returns the condition that the row {@code ?2} of the listener {@code ?1} has a mark or a receipt for one of these states, or
+     * Returns the condition that the row {@code ?2} of the listener {@code ?1} has a mark or a receipt for the state {@code ?5} or {@code ?6}, or
      * one for another query, whose states cannot be compared.
      */
-    String exist(List<Long> states, long millis) {
+    String exist(long millis) {
         long day = millis / DAY_MILLIS;
-        return String.format(
-                Locale.ROOT,
-                """
+        return String.format(Locale.ROOT, """
                 EXISTS (SELECT 1 FROM (
                     SELECT state FROM corrosion_deliveries WHERE listener = ?1 AND row_key = ?2
                     UNION ALL SELECT state FROM corrosion_deliveries
                     WHERE listener IN (?1 || ' left %d', ?1 || ' left %d', ?1 || ' left %d')
                         AND row_key > ?2 || ', ' AND row_key < ?2 || ',!')
-                WHERE state IN (%s) OR state & 0xffffff <> %d)""",
-                day - 1,
-                day,
-                day + 1,
-                states.stream().map(String::valueOf).collect(Collectors.joining(", ")),
-                query);
+                WHERE state IN (?5, ?6) OR state & 0xffffff <> %d)""", day - 1, day, day + 1, query);
     }
 }

@@ -5,6 +5,7 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.WriteResult;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -57,6 +59,7 @@ public final class SharedDelivery {
     private final Set<String> unmarked = new LinkedHashSet<>();
 
     private @Nullable DeliveryState state;
+    private Consumer<Set<String>> found = keys -> {};
     private boolean isStopping;
     private volatile boolean isClosed;
     private volatile int waiting;
@@ -109,6 +112,11 @@ public final class SharedDelivery {
                 : CompletableFuture.completedFuture(Optional.empty());
     }
 
+    /** Sets who is told of the keys that it finds in the result or with a mark. */
+    void onFound(Consumer<Set<String>> observer) {
+        found = observer;
+    }
+
     /** Completes when it follows the result. */
     CompletionStage<Void> begun() {
         return begun;
@@ -157,11 +165,12 @@ public final class SharedDelivery {
         return key(options.key(), row);
     }
 
-    private static String key(List<String> columns, Row row) {
+    static String key(List<String> columns, Row row) {
         return KeyText.encode(columns.stream().map(row::get).toList());
     }
 
     private void rows(boolean all, Map<String, ChangedRow> rows) {
+        found.accept(rows.keySet());
         rows.replaceAll((key, row) -> row.row().columns().equals(columns) ? row : row.with(known(row.row())));
         if (begun.complete(null) && first.isFirst() && options.kind() == DeliveryOptions.Kind.ALL_ROWS) {
             log.first(rows.size());
@@ -176,6 +185,7 @@ public final class SharedDelivery {
     }
 
     private void marks(boolean all, Map<String, ChangedRow> rows) {
+        found.accept(rows.keySet());
         Map<String, Long> marks = new LinkedHashMap<>();
         rows.forEach((key, row) -> {
             // Marks of this instance are known already, and may be older than what it has handled since.
@@ -233,8 +243,23 @@ public final class SharedDelivery {
         isNeedless(call)
                 .thenCompose(isMarked -> isMarked
                         ? CompletableFuture.completedFuture(true)
-                        : handler.handle(delivery(work)).thenApply(done -> false))
+                        : deliver(work).thenApply(done -> false))
                 .whenComplete((isMarked, failure) -> node.execute(() -> called(work, isMarked, failure)));
+    }
+
+    /** Calls the listener, but not with the deletion of a row whose INSERT was given up: that follows the retry. */
+    private CompletionStage<?> deliver(Work work) {
+        if (work.type() != SubscriptionEvent.Type.DELETE) {
+            return handler.handle(delivery(work));
+        }
+        return node.query(tables.givenUp(work.key())).thenCompose(rows -> {
+            Row listed =
+                    rows.isEmpty() ? null : Request.of(rows.get(0), columns).row();
+            CompletionStage<?> step = listed != null && RowState.of(query, listed) == work.previous()
+                    ? node.write(List.of(tables.hasLeft(work.key())))
+                    : handler.handle(delivery(work));
+            return step.thenApply(done -> true);
+        });
     }
 
     /** Asks the database, which is ahead of the subscriptions. Ends a request that gets no call. */

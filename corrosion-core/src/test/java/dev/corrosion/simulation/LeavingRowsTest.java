@@ -8,6 +8,7 @@ import dev.corrosion.Statement;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -247,5 +248,96 @@ class LeavingRowsTest {
                 .hasSize(10_100)
                 .filteredOn(row -> row.endsWith("retry 1"))
                 .hasSize(10_000);
+    }
+
+    @Test
+    void rowsAreStoredWithOnePreparedStatement() {
+        app.pay(1, 20);
+        app.ship();
+        app.run(1);
+        assertThat(app.written)
+                .filteredOn(sql -> sql.startsWith("INSERT INTO corrosion_failed"))
+                .hasSize(1);
+    }
+
+    @Test
+    void deletionWaitsForTheRetryOfItsInsert() {
+        app.isFailing = true;
+        app.pay(1, 1);
+        app.run(5);
+        app.isFailing = false;
+        app.ship();
+        app.run(2);
+        retry();
+        assertThat(app.calls).containsExactly("INSERT 1 ann", "DELETE 1 ann");
+    }
+
+    @Test
+    void failedInsertHoldsBackNoDeletionOfALaterCall() {
+        app.isFailing = true;
+        app.pay(1, 2);
+        app.run(5);
+        app.isFailing = false;
+        for (String change :
+                List.of("owner = 'bob' WHERE id = 2", "balance = 0", "balance = NULL WHERE id = 1", "balance = 0")) {
+            app.write("UPDATE account SET " + change);
+            app.run(1);
+        }
+        assertThat(app.calls).containsExactly("UPDATE 2 bob", "DELETE 2 bob", "INSERT 1 ann", "DELETE 1 ann");
+    }
+
+    private void restartWithSilentSeed() {
+        app.stop(0);
+        app.joinTimeout = 10;
+        app.start(0, "shop");
+        app.run(1);
+    }
+
+    @Test
+    void rowsThatPassWhileASeedIsSilentAreDelivered() {
+        app.pay(1, 5);
+        app.run(2);
+        restartWithSilentSeed();
+        app.pay(6, 20);
+        app.ship();
+        app.run(30);
+        assertThat(app.mailed("|shop")).isEqualTo(orders(1, 20));
+        assertThat(app.listed()).isEmpty();
+    }
+
+    @Test
+    void instanceThatStopsBeforeItBeginsStoresWhatHasPassed() {
+        restartWithSilentSeed();
+        app.pay(1, 5);
+        app.ship();
+        restartWithSilentSeed();
+        app.run(20);
+        assertThat(app.mailed("shop")).isEqualTo(orders(1, 5));
+    }
+
+    @Test
+    void rowsThatAnEarlierVersionMayHaveHandledAreOnlyListed() {
+        app.write("INSERT INTO corrosion_listeners (listener, node, query) VALUES ('mailer', '" + new UUID(1, 1)
+                + "', 7)");
+        restartWithSilentSeed();
+        app.pay(1, 2);
+        app.write("INSERT INTO corrosion_deliveries VALUES ('mailer', '1', 7)");
+        app.ship();
+        app.write("DELETE FROM corrosion_deliveries", "DELETE FROM corrosion_listeners");
+        app.run(20);
+        assertThat(app.calls).isEmpty();
+        assertThat(app.listed()).containsExactly("INSERT 2 retry 0");
+    }
+
+    @Test
+    void startingInstanceRepeatsNothingThatAnotherHandles() {
+        app.callTime = Duration.ofMillis(5);
+        app.start(1, "shop");
+        for (int order = 1; order <= 60; order++) {
+            app.pay(order, order);
+            app.ship();
+        }
+        app.run(30);
+        assertThat(app.mailed("|shop")).isEqualTo(orders(1, 60));
     }
 }

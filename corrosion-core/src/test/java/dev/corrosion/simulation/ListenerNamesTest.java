@@ -125,4 +125,63 @@ class ListenerNamesTest {
         assertThat(app.select("SELECT requested_at FROM corrosion_scheduled_runs"))
                 .containsExactly("77", "77");
     }
+
+    @Test
+    void rowsThatPassWhileTheNameIsSettledAreDelivered() {
+        app.start(1, "shop");
+        app.world.runUntil(
+                () -> !app.select("SELECT 1 FROM corrosion_listener_queries").isEmpty(), Duration.ofMinutes(1));
+        app.pay(1, 5);
+        app.world.run(Duration.ofMillis(300));
+        app.ship();
+        app.run(15);
+        assertThat(app.mailed("shop")).isEqualTo(orders(1, 5));
+    }
+
+    private void startWithAnotherQueryBesideAnEarlierVersion(String group) {
+        app.start(0, "");
+        app.pay(1, 5);
+        app.run(3);
+        app.query = SharedWork.LATER;
+        app.start(1, group);
+        app.run(8);
+        app.pay(6, 10);
+        app.run(3);
+        app.stop(0);
+    }
+
+    /** The applications are called like their nodes, as by default. */
+    @Test
+    void earlierVersionOfAnotherApplicationKeepsItsName() {
+        startWithAnotherQueryBesideAnEarlierVersion("node1");
+        app.start(0, "node0");
+        app.run(8);
+        assertThat(app.mailed("")).isEqualTo(orders(1, 10));
+        assertThat(app.mailed("node1")).isEqualTo(orders(1, 10));
+        assertThat(app.mailed("node0")).isEmpty();
+    }
+
+    @Test
+    void applicationWhoseNameWasTakenGoesOnFromItsMarks() {
+        startWithAnotherQueryBesideAnEarlierVersion("audit");
+        app.query = SharedWork.ORDERS;
+        app.start(0, "depot");
+        app.run(8);
+        assertThat(app.mailed("audit")).as("taken for an update").isEqualTo(orders(6, 10));
+        assertThat(app.mailed("|depot")).isEqualTo(orders(1, 10));
+    }
+
+    @Test
+    void updateWithAnotherQueryRepeatsNothingThoughTheNameIsClaimed() {
+        app.start(0, "");
+        app.start(1, "shop");
+        app.pay(1, 5);
+        app.run(8);
+        app.query = SharedWork.LATER;
+        app.start(2, "node0");
+        app.run(8);
+        app.stop(0);
+        app.run(8);
+        assertThat(app.mailed(".*")).isEqualTo(orders(1, 5));
+    }
 }

@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.WriteResult;
 import dev.corrosion.delivery.ApplicationDelivery;
 import dev.corrosion.delivery.DeliveryOptions;
 import dev.corrosion.delivery.RowDelivery;
@@ -12,9 +13,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -38,6 +41,12 @@ final class Mailers implements AutoCloseable {
 
     Duration callTime = Duration.ofMillis(200);
     boolean isFailing;
+
+    /** Seconds for which a listener on the first machine waits for another node. */
+    int joinTimeout;
+
+    /** Texts of the statements that listeners have written. */
+    final Set<String> written = new HashSet<>();
 
     /** Machine whose listener sees no change of the result, as if each had reached it together with its reversal. */
     int blind = -1;
@@ -79,10 +88,16 @@ final class Mailers implements AutoCloseable {
                 3,
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(1),
-                Duration.ofSeconds(number == 0 ? 0 : 10),
+                Duration.ofSeconds(number == 0 ? joinTimeout : 10),
                 group,
                 kind);
         SimulatedDeliveryNode node = new SimulatedDeliveryNode(world, process) {
+            @Override
+            public CompletionStage<WriteResult> write(List<Statement> statements) {
+                statements.forEach(statement -> written.add(statement.sql()));
+                return super.write(statements);
+            }
+
             @Override
             public Flux<SubscriptionEvent> subscribe(Statement statement) {
                 return super.subscribe(statement).filter(event -> number != blind || !statement.equals(query));
@@ -146,7 +161,7 @@ final class Mailers implements AutoCloseable {
     List<Integer> mailed(String groups) {
         return calls.stream()
                 .filter(call -> call.matches("(" + groups + ") ?INSERT .*"))
-                .map(call -> Integer.valueOf(call.replaceAll("\\D", "")))
+                .map(call -> Integer.valueOf(call.replaceAll(".*INSERT|\\D", "")))
                 .sorted()
                 .toList();
     }

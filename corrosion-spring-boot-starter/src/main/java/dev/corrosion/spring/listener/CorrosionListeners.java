@@ -36,6 +36,7 @@ public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
     private static final int DEFAULT_MAX_ATTEMPTS = 10;
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionListeners.class);
+    private static final Duration FIRST_RESULT = Duration.ofSeconds(10);
     private static final Duration FIRST_DEPLOYMENT = Duration.ofMinutes(3);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
@@ -232,9 +233,20 @@ public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
         }
         return Mono.when(listeners.stream()
                 .map(Listener::settings)
-                .filter(settings -> settings.startFrom() == StartFrom.NOW)
-                .map(settings -> begun(settings.name()))
+                .filter(settings -> settings.delivery() == Delivery.ONE_INSTANCE)
+                .map(settings -> watching(settings.name())
+                        .and(settings.startFrom() == StartFrom.NOW ? begun(settings.name()) : Mono.empty()))
                 .toList());
+    }
+
+    private Mono<Void> watching(String name) {
+        return calls.watching(name)
+                .timeout(
+                        FIRST_RESULT,
+                        Mono.fromRunnable(() -> log.warn(
+                                "Listener {} has not read its result yet, and misses rows that leave it until then: see whether this node is"
+                                        + " synced and the query has an index",
+                                name)));
     }
 
     private Mono<Void> begun(String name) {

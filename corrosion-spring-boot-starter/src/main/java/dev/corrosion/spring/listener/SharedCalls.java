@@ -56,6 +56,14 @@ public final class SharedCalls {
                 : Mono.fromFuture(delivery.begun().toCompletableFuture(), true);
     }
 
+    /** Completes when a listener sees the rows that enter and leave its result. */
+    synchronized Mono<Void> watching(String listener) {
+        ApplicationDelivery delivery = listeners.get(listener);
+        return delivery == null
+                ? Mono.empty()
+                : Mono.fromFuture(delivery.watching().toCompletableFuture(), true);
+    }
+
     /** Adds a listener, or replaces its earlier run. */
     synchronized void started(String listener, ApplicationDelivery delivery) {
         declared(listener);

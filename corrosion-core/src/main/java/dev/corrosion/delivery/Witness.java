@@ -1,0 +1,148 @@
+package dev.corrosion.delivery;
+
+import dev.corrosion.Row;
+import dev.corrosion.Statement;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+
+/** Keeps the rows that leave the result before {@link SharedDelivery} follows it. Used on the thread of the node. */
+final class Witness implements Disposable {
+
+    private static final String UNSURE =
+            "It left the result while an earlier version of Corrosion was running, which may have"
+                    + " handled it: set retry = 1 to deliver it, or forget it";
+
+    private final DeliveryNode node;
+    private final DeliveryOptions options;
+    private final DeliveryLog log;
+    private final BooleanSupplier isDeployed;
+    private final Disposable.Composite feeds = Disposables.composite();
+    private final CompletableFuture<Void> watching = new CompletableFuture<>();
+    private final Map<String, ChangedRow> changed = new LinkedHashMap<>();
+    private final Set<String> known = new HashSet<>();
+
+    /** Nodes of versions that write no receipts, and the rows that were seen with a mark since there are any. */
+    private final Set<String> earlier = new HashSet<>();
+
+    private final Set<String> marked = new HashSet<>();
+    private boolean isFull;
+
+    /** @param isDeployed false while the first deployment skips rows */
+    Witness(DeliveryNode node, DeliveryOptions options, DeliveryLog log, BooleanSupplier isDeployed) {
+        this.node = node;
+        this.options = options;
+        this.log = log;
+        this.isDeployed = isDeployed;
+    }
+
+    /** Begins with the rows that this node writes. Changes of others may be history, whose receipts are gone. */
+    void open() {
+        follow(
+                Statement.of(
+                        "SELECT node FROM corrosion_listeners WHERE listener = ? AND query < ? AND node <> ?",
+                        options.name(),
+                        Instance.KEEPS,
+                        node.id().toString()),
+                Witness::first,
+                (all, nodes) -> found(nodes.keySet()));
+        if (!options.joinTimeout().isZero()) {
+            watch(false);
+        }
+    }
+
+    private void found(Set<String> nodes) {
+        if (earlier.isEmpty() && !nodes.isEmpty()) {
+            follow(new DeliveryTables(options.name(), 0).marks(), Witness::first, (all, marks) -> {
+                if (marked.size() < Departures.MAX_UNSTORED) {
+                    marked.addAll(marks.keySet());
+                }
+            });
+        }
+        earlier.addAll(nodes);
+    }
+
+    private static String first(Row row) {
+        return String.valueOf(row.get(0));
+    }
+
+    /** Subscribes anew, since an earlier subscription may still be reporting history. */
+    void watch(boolean isSynced) {
+        follow(options.query(), row -> SharedDelivery.key(options.key(), row), (all, rows) -> {
+            watching.complete(null);
+            if (!all && isDeployed.getAsBoolean()) {
+                rows.forEach((key, row) -> {
+                    if (changed.replace(key, row) == null
+                            && (isSynced || node.id().equals(row.author()))) {
+                        add(key, row);
+                    }
+                });
+            }
+        });
+    }
+
+    private void add(String key, ChangedRow row) {
+        if (changed.size() < Departures.MAX_UNSTORED) {
+            changed.put(key, row);
+        } else if (!isFull) {
+            isFull = true;
+            log.tooManyBeforeBegin();
+        }
+    }
+
+    private void follow(Statement statement, Function<Row, String> key, ResultFeed.Listener listener) {
+        ResultFeed feed = new ResultFeed(node, statement, key, listener);
+        feeds.add(feed);
+        feed.open();
+    }
+
+    CompletionStage<Void> watching() {
+        return watching;
+    }
+
+    /** Leaves out rows that the listener has found in the result, or with a mark. */
+    void leaveOut(Set<String> keys) {
+        if (!feeds.isDisposed()) {
+            known.addAll(keys);
+        }
+    }
+
+    /** Ends, and returns the statements that store the rows under this name unless they have been handled. */
+    List<Statement> end(String name, int query) {
+        dispose();
+        DeliveryTables tables = new DeliveryTables(name, query);
+        boolean isSure = earlier.isEmpty() || !name.equals(options.name());
+        List<Statement> statements = new ArrayList<>();
+        changed.forEach((key, row) -> {
+            // A row that an earlier version has removed was probably removed by its method.
+            boolean isHandled = !isSure && (marked.contains(key) || earlier.contains(String.valueOf(row.author())));
+            if (row.isDeleted() && !known.contains(key) && !isHandled) {
+                List<Long> states = List.of(RowState.of(query, row.row()));
+                boolean waits = isSure && statements.size() < Departures.MAX_WAITING;
+                statements.add(tables.store(
+                        new Batch.Stored(key, row.row(), states, false, isSure ? Request.LEFT : UNSURE, waits),
+                        node.millis()));
+            }
+        });
+        changed.clear();
+        known.clear();
+        marked.clear();
+        return statements;
+    }
+
+    /** May be called on any thread. */
+    @Override
+    public void dispose() {
+        feeds.dispose();
+        watching.complete(null);
+    }
+}
