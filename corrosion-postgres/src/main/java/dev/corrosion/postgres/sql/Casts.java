@@ -205,7 +205,17 @@ final class Casts {
     List<Expr> compared(List<Expr> values) {
         PgType common = common(values, "42883");
         PgType literals = Types.base(common) == TEXT && common != BPCHAR ? TEXT : common;
-        List<Expr> typed = Lists.map(values, value -> value instanceof Expr.Untyped ? to(value, literals) : value);
+        Expr open = values.stream()
+                .filter(value -> value.type() == UNKNOWN && !(value instanceof Expr.Untyped))
+                .findFirst()
+                .orElse(null);
+        List<Expr> typed = Lists.map(
+                values,
+                value -> !(value instanceof Expr.Untyped)
+                        ? value
+                        : open != null && common == UNKNOWN
+                                ? analysis.calls.call("$like", open, value)
+                                : to(value, literals));
         // a UUID in a text column is found by its text, with the index
         boolean text = common == BPCHAR || (common == UUID && typed.stream().anyMatch(value -> value.type() != UUID));
         PgType type = text ? TEXT : common == FLOAT4 ? FLOAT8 : literals;

@@ -142,6 +142,11 @@ final class Conversions {
                     "the value is too large for type numeric(" + a.whole(1) + ',' + a.whole(2) + ')');
             return rounded;
         });
+        // a literal beside a value without a type is a number if that value is one
+        table.add(
+                "$like(unknown,text) unknown?",
+                "iif(typeof(#1)='text',#2,#0)",
+                a -> a.find(0) instanceof Number && a.find(1) != null ? NUMERIC.parse(a.text(1)) : a.find(1));
         table.java("$number(numeric) unknown", a -> nearest(a.decimal(0)));
         table.java("$store(numeric,text) unknown", a -> storable(a.decimal(0), a.text(1)));
         // SQLite stores JSON that is only a number as a number
