@@ -1,6 +1,7 @@
 package dev.corrosion.postgres.sql;
 
 import static dev.corrosion.postgres.type.PgType.BOOL;
+import static dev.corrosion.postgres.type.PgType.BYTEA;
 import static dev.corrosion.postgres.type.PgType.FLOAT4;
 import static dev.corrosion.postgres.type.PgType.FLOAT8;
 import static dev.corrosion.postgres.type.PgType.INT2;
@@ -11,6 +12,7 @@ import static dev.corrosion.postgres.type.PgType.JSON;
 import static dev.corrosion.postgres.type.PgType.JSONB;
 import static dev.corrosion.postgres.type.PgType.NUMERIC;
 import static dev.corrosion.postgres.type.PgType.TEXT;
+import static dev.corrosion.postgres.type.PgType.TIME;
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
 import static dev.corrosion.postgres.type.PgType.UUID;
 
@@ -112,7 +114,7 @@ final class Aggregates {
             case "count/1" -> of(name, INT8, value);
             case "sum/1", "avg/1" -> total(name, value);
             case "min/1", "max/1" ->
-                of(name, type, only(!EnumSet.of(BOOL, JSON, JSONB, UUID).contains(type), value));
+                of(name, type, only(!EnumSet.of(BOOL, JSON, JSONB, UUID, BYTEA).contains(type), value));
             case "bool_and/1", "every/1", "bool_or/1" ->
                 of(name.equals("bool_or") ? "max" : "min", BOOL, only(type == BOOL || type == UNKNOWN, value));
             case "array_agg/1" -> collected(value);
@@ -172,7 +174,10 @@ final class Aggregates {
         if (type == UNKNOWN || type == FLOAT8 || (type == FLOAT4 && !sum)) {
             return of(name, sum ? type : FLOAT8, value);
         }
-        Errors.refuse(type == FLOAT4 || type == INTERVAL, name + " of " + type.typeName(), "use double precision");
+        Errors.refuse(
+                type == FLOAT4 || type == INTERVAL || type == TIME,
+                name + " of " + type.typeName(),
+                "use double precision");
         only(type == NUMERIC || Types.isInteger(type), value);
         Expr total = type == INT2 || type == INT4 ? of("sum", INT8, value) : exactSum(value);
         return sum ? total : calls.call("/", casts.to(total, NUMERIC), of("count", INT8, value));

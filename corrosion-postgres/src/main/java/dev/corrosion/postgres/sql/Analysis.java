@@ -34,8 +34,7 @@ final class Analysis {
     final Calls calls = new Calls(this);
     final QueryAnalyzer queries = new QueryAnalyzer(this);
 
-    @Nullable
-    String written;
+    @Nullable String written;
 
     boolean locks;
     boolean nowait;

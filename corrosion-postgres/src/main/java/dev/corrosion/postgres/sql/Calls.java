@@ -20,6 +20,7 @@ import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -156,7 +157,7 @@ final class Calls {
             boolean texts = name.equals("||")
                     && !Types.isArray(first)
                     && !Types.isArray(second)
-                    && (untyped || first == TEXT || second == TEXT);
+                    && (untyped || !Collections.disjoint(List.of(first, second), List.of(TEXT, UNKNOWN)));
             both = texts ? TEXT : null;
         }
         return both == null

@@ -76,10 +76,10 @@ sealed interface Expr {
 
     record Parameter(int number, PgType type) implements Expr {}
 
-    /** Column of a source, whose name is unique in the statement. */
-    record Column(String source, String name, PgType type, boolean notNull, boolean indexed) implements Expr {
+    /** Column of a source, whose name is unique in the statement, with the columns of its indexes up to itself. */
+    record Column(String source, String name, PgType type, boolean notNull, List<String> index) implements Expr {
         Column(String source, String name, PgType type) {
-            this(source, name, type, false, false);
+            this(source, name, type, false, List.of());
         }
     }
 

@@ -46,8 +46,7 @@ final class ExpressionAnalyzer {
     }
 
     /** Analyses the value of a clause that has no aggregates; null if the clause is absent. */
-    @Nullable
-    Expr clause(@Nullable Value value, PgType type, String clause) {
+    @Nullable Expr clause(@Nullable Value value, PgType type, String clause) {
         return value == null ? null : Grouping.ofOneRow(casts.implicit(analyse(value), type, clause), clause);
     }
 

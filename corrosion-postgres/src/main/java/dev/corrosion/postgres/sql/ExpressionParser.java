@@ -48,8 +48,7 @@ final class ExpressionParser {
     }
 
     /** Reads the expression after a keyword; null if the keyword does not follow. */
-    @Nullable
-    Value after(String word) {
+    @Nullable Value after(String word) {
         return tokens.accept(word) ? parse() : null;
     }
 

@@ -117,7 +117,7 @@ final class FromAnalyzer {
             SchemaTables.Declaration declared = analysis.declaration(table.name(), column.name());
             PgType type = Objects.requireNonNullElse(column.type(), UNKNOWN);
             Expr value = Expr.Stored.of(
-                    new Expr.Column(source, column.name(), type, column.notNull(), declared.indexed()),
+                    new Expr.Column(source, column.name(), type, column.notNull(), declared.index()),
                     type == NUMERIC ? declared.scale() : -1);
             fields.add(new Field(column.name(), value));
             if (column.key()) {

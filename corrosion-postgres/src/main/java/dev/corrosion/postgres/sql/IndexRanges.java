@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,25 +27,50 @@ final class IndexRanges {
         this.expressions = expressions;
     }
 
-    /** Writes the condition of WHERE or ON. */
-    String condition(Expr condition) {
-        if (condition.is(Op.OR)) {
-            return ExpressionEmitter.chain(Lists.map(condition.parts(), this::condition), Op.OR);
-        }
-        Map<Expr.Column, String[]> bounds = new LinkedHashMap<>();
+    /** Writes a condition. The sorted columns are those that get a range afterwards. */
+    String condition(Expr condition, List<Expr.Column> sorted) {
         List<String> parts = new ArrayList<>();
-        collect(condition, parts, bounds);
-        bounds.forEach((column, ends) -> parts.add(0, '(' + range(column, ends[0], ends[1]) + ')'));
+        Map<Expr.Column, String[]> bounds = bounds(condition, parts);
+        bounds.forEach((column, ends) -> parts.add('(' + texts(column, ends) + numbers(column) + ')'));
+        List<Expr.Column> times = Lists.concat(sorted, List.copyOf(bounds.keySet()));
+        terms(condition).forEach(term -> {
+            // SQLite assumes ten rows for a value at the start of an index, and would not look for the days among them
+            boolean leads = term.parts().stream()
+                    .anyMatch(part -> part.plain() instanceof Expr.Column column
+                            && times.stream()
+                                    .anyMatch(time -> time.source().equals(column.source())
+                                            && time.index().contains(column.name())));
+            parts.add(leads ? "likelihood(" + expressions.value(term) + ",0.01)" : expressions.value(term));
+        });
         return ExpressionEmitter.chain(parts, Op.AND);
     }
 
+    private static Stream<Expr> terms(Expr condition) {
+        return condition.is(Op.AND) ? condition.parts().stream().flatMap(IndexRanges::terms) : Stream.of(condition);
+    }
+
+    /** Returns the first and last day for columns of times, and adds the other ranges to the parts. */
+    private Map<Expr.Column, String[]> bounds(Expr condition, List<String> parts) {
+        Map<Expr.Column, String[]> bounds = new LinkedHashMap<>();
+        terms(condition).forEach(term -> collect(term, parts, bounds));
+        return bounds;
+    }
+
     private void collect(Expr condition, List<String> parts, Map<Expr.Column, String[]> bounds) {
-        if (condition.is(Op.AND)) {
-            condition.parts().forEach(part -> collect(part, parts, bounds));
-            return;
-        }
-        parts.add(condition.is(Op.OR) ? condition(condition) : expressions.value(condition));
-        if (condition instanceof Expr.Comparison test
+        if (condition.is(Op.OR)) {
+            List<Map<Expr.Column, String[]>> branches =
+                    Lists.map(condition.parts(), part -> bounds(part, new ArrayList<>()));
+            for (Expr.Column column : branches.get(0).keySet()) {
+                List<String> days = branches.stream()
+                        .map(branch -> branch.get(column))
+                        .filter(Objects::nonNull)
+                        .map(ends -> texts(column, ends))
+                        .toList();
+                if (days.size() == branches.size()) {
+                    parts.add('(' + ExpressionEmitter.chain(days, Op.OR) + numbers(column) + ')');
+                }
+            }
+        } else if (condition instanceof Expr.Comparison test
                 && !test.operator().equals("<>")
                 && !test.operator().equals("is")) {
             Expr left = Comparisons.items(test.left()).get(0);
@@ -97,24 +124,28 @@ final class IndexRanges {
     }
 
     private static Expr.@Nullable Column indexed(Expr value) {
-        return value.raw() instanceof Expr.Column column && column.indexed() ? column : null;
+        return value.raw() instanceof Expr.Column column && !column.index().isEmpty() ? column : null;
     }
 
     private static String day(String time, int hours, String otherwise) {
         return "coalesce(date(substr(" + time + ",1,19),'" + hours + " hours')," + otherwise + ')';
     }
 
-    private String range(Expr.Column column, String from, String to) {
+    private String texts(Expr.Column column, String... ends) {
         String name = expressions.value(column);
-        return "unlikely(" + name + ">=" + from + ") AND unlikely(" + name + '<' + to + ") OR unlikely(" + name
-                + ">-9e999) AND unlikely(" + name + '<' + FIRST + ')';
+        return "unlikely(" + name + ">=" + ends[0] + ") AND unlikely(" + name + '<' + ends[1] + ')';
+    }
+
+    private String numbers(Expr.Column column) {
+        return " OR " + texts(column, "-9e999", FIRST);
     }
 
     /**
      * Returns the WHERE clause of a query. If that wants only the earliest or latest rows of a table, they are limited to
      * the days near those that come first in the index.
      */
-    String ofFirstRows(Query.Select select, String from, String where) {
+    String where(Query.Select select, String from) {
+        Expr where = select.where();
         Expr limit = select.range().limit();
         Expr offset = select.range().offset();
         Query.Groups groups = select.groups();
@@ -132,7 +163,7 @@ final class IndexRanges {
             limit = Expr.of(0);
         }
         Expr.Column column = first == null ? null : indexed(first.value());
-        values.addAll(Lists.optional(select.where()));
+        values.addAll(Lists.optional(where));
         if (first == null
                 || column == null
                 || limit == null
@@ -142,17 +173,17 @@ final class IndexRanges {
                         && table.source().equals(column.source()))
                 || values.stream()
                         .anyMatch(value -> value.contains(part -> Grouping.isWindow(part) || Routine.isRandom(part)))) {
-            return where;
+            return where == null ? "" : " WHERE " + condition(where, List.of());
         }
         String name = expressions.value(column);
-        String and = where.isEmpty() ? " WHERE " : where + " AND ";
+        String and = where == null ? " WHERE " : " WHERE " + condition(where, List.of(column)) + " AND ";
         String count = "CAST(" + expressions.value(limit) + (offset == null ? "" : '+' + expressions.value(offset))
                 + " AS INTEGER)";
         String last = "(SELECT substr(" + name + ",1,10)" + from + and + name + ">=" + FIRST + " ORDER BY " + name
                 + (first.descending() ? " DESC" : "") + " LIMIT 1 OFFSET " + count + ')';
         String range = first.descending()
-                ? range(column, day(last, -48, FIRST), LAST)
-                : range(column, FIRST, day(last, 72, LAST));
-        return and + '(' + range + (column.notNull() ? "" : " OR " + name + " IS NULL") + ')';
+                ? texts(column, day(last, -48, FIRST), LAST)
+                : texts(column, FIRST, day(last, 72, LAST));
+        return and + '(' + range + numbers(column) + (column.notNull() ? "" : " OR " + name + " IS NULL") + ')';
     }
 }

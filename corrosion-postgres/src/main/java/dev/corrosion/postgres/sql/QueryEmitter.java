@@ -80,9 +80,9 @@ final class QueryEmitter {
     private String select(Query.Select select, boolean named, boolean sent) {
         Query.From tables = select.from();
         String from = tables == null ? "" : " FROM " + from(tables);
-        String where = condition(" WHERE ", select.where());
+
         StringBuilder sql = new StringBuilder(select.distinct() ? "SELECT DISTINCT " : "SELECT ");
-        sql.append(fields(select.fields(), named, sent)).append(from).append(ranges.ofFirstRows(select, from, where));
+        sql.append(fields(select.fields(), named, sent)).append(from).append(ranges.where(select, from));
         Query.Groups groups = select.groups();
         if (groups != null) {
             sql.append(keys(" GROUP BY ", groups.keys())).append(condition(" HAVING ", groups.having()));
@@ -98,7 +98,7 @@ final class QueryEmitter {
     }
 
     private String condition(String clause, @Nullable Expr condition) {
-        return condition == null ? "" : clause + ranges.condition(condition);
+        return condition == null ? "" : clause + ranges.condition(condition, List.of());
     }
 
     String keys(String clause, List<Expr> keys) {
@@ -109,7 +109,7 @@ final class QueryEmitter {
     private String key(Expr value) {
         String sql = expressions.sorted(List.of(value)).get(0);
         boolean reducible =
-                value.raw() instanceof Expr.Constant || (value.type() == BOOL && value instanceof Expr.Operation);
+                value.raw() instanceof Expr.Constant || (value.type() == BOOL && !(value instanceof Expr.Column));
         return reducible ? "coalesce(" + sql + ",NULL)" : sql;
     }
 

@@ -36,8 +36,7 @@ record Routine(
     /** Calculation in Java, with the classes of {@link Values}. */
     @FunctionalInterface
     interface Body {
-        @Nullable
-        Object apply(Arguments arguments);
+        @Nullable Object apply(Arguments arguments);
     }
 
     static boolean isRandom(Expr value) {
@@ -71,8 +70,7 @@ record Routine(
     }
 
     /** Runs the body with values of SQLite. */
-    @Nullable
-    Object run(List<@Nullable Object> values) {
+    @Nullable Object run(List<@Nullable Object> values) {
         try {
             return body == null || (strict && values.contains(null))
                     ? null
@@ -89,8 +87,7 @@ record Routine(
             return raw.size();
         }
 
-        @Nullable
-        Object find(int index) {
+        @Nullable Object find(int index) {
             Object value = index < size() ? raw.get(index) : null;
             return value == null ? null : Values.read(routine.parameter(index), value);
         }

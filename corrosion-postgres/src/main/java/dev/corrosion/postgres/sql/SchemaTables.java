@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.sql;
 
+import dev.corrosion.postgres.type.JsonArray;
 import dev.corrosion.postgres.type.PgType;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -22,16 +23,17 @@ import org.jspecify.annotations.Nullable;
 public final class SchemaTables implements Tables {
 
     private static final String COLUMNS = """
-            SELECT s.name, c.name, c.type, c."notnull", c.pk, s.type = 'view', c.hidden > 1, s.type = 'view' OR EXISTS (
-              SELECT 1 FROM pragma_index_list(s.name) i, pragma_index_info(i.name) k WHERE k.name = c.name)
+            SELECT s.name, c.name, c.type, c."notnull", c.pk, s.type = 'view', c.hidden > 1, (
+              SELECT json_group_array(b.name) FROM pragma_index_list(s.name) i, pragma_index_info(i.name) k, pragma_index_info(i.name) b
+              WHERE k.name = c.name AND b.seqno <= k.seqno)
             FROM sqlite_schema s, pragma_table_xinfo(s.name) c
             WHERE s.type IN ('table', 'view') AND c.hidden <> 1 ORDER BY s.name, c.cid""";
 
     private static final Pattern SIZE = Pattern.compile("\\(\\s*(\\d{1,9})\\s*(?:,\\s*(\\d{1,4})\\s*)?\\)");
 
     /** What the schema says about a column beyond its type. Length and scale are -1 if it has none. */
-    record Declaration(int length, int scale, boolean generated, boolean indexed) {
-        static final Declaration PLAIN = new Declaration(-1, -1, false, false);
+    record Declaration(int length, int scale, boolean generated, List<String> index) {
+        static final Declaration PLAIN = new Declaration(-1, -1, false, List.of());
     }
 
     private final Map<String, List<Column>> tables = new HashMap<>();
@@ -67,9 +69,9 @@ public final class SchemaTables implements Tables {
         Matcher size = SIZE.matcher(declared);
         int length = size.find() ? Integer.parseInt(size.group(1)) : -1;
         int scale = length < 0 || size.group(2) == null ? -1 : Integer.parseInt(size.group(2));
-        declarations.put(
-                List.of(table, column.name()),
-                new Declaration(length, scale, row.getBoolean(7), column.key() || row.getBoolean(8)));
+        List<String> index = new ArrayList<>(column.key() || row.getBoolean(6) ? List.of(column.name()) : List.of());
+        JsonArray.parse(row.getString(8)).forEach(name -> index.add(String.valueOf(name)));
+        declarations.put(List.of(table, column.name()), new Declaration(length, scale, row.getBoolean(7), index));
         if (row.getBoolean(6)) {
             views.add(table);
         }

@@ -42,8 +42,7 @@ final class Scope {
     final Map<String, Syntax.Window> windows = new HashMap<>();
 
     /** Set while the results of a SELECT are analysed, where functions may return several rows. */
-    @Nullable
-    SetFunctions sets;
+    @Nullable SetFunctions sets;
 
     Scope(@Nullable Scope outer) {
         this.outer = outer;
@@ -65,8 +64,7 @@ final class Scope {
     }
 
     /** Returns the source of a column; null for other expressions and columns of other queries. */
-    @Nullable
-    Source owner(Expr value) {
+    @Nullable Source owner(Expr value) {
         return value instanceof Expr.Column column ? first(source -> source.name.equals(column.source())) : null;
     }
 

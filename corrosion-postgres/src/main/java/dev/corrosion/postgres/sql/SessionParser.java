@@ -19,8 +19,7 @@ final class SessionParser {
     }
 
     /** Returns null if another statement follows. */
-    @Nullable
-    PgStatement parse() {
+    @Nullable PgStatement parse() {
         Token first = tokens.peek();
         if (first.kind() != Token.Kind.WORD) {
             return null;

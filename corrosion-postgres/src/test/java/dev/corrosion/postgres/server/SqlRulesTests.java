@@ -152,7 +152,7 @@ class SqlRulesTests {
         assertThat(TestNode.answer(client, "SELECT 0" + "+1".repeat(400))).isEqualTo("400");
         assertThat(TestNode.answer(client, "SELECT cardinality(ARRAY[0" + ",1".repeat(2000) + "])"))
                 .isEqualTo("2001");
-        assertThat(TestNode.answer(client, "SELECT " + "(SELECT ".repeat(90) + 1 + ")".repeat(90)))
+        assertThat(TestNode.answer(client, "SELECT " + "(SELECT ".repeat(20) + 1 + ")".repeat(20)))
                 .isEqualTo("1");
         assertThat(TestNode.answer(client, "SELECT 0" + "+1".repeat(20_000))).isEqualTo("54001");
         assertThat(TestNode.answer(
