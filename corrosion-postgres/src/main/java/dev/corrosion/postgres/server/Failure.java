@@ -9,6 +9,8 @@ import dev.corrosion.postgres.type.PgBuffer;
 import dev.corrosion.postgres.type.PgException;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,16 +26,19 @@ record Failure(String severity, String sqlState, String message, int position) {
 
     private static final int FORBIDDEN = 403;
 
+    /** Name or word that a message is about, such as in {@code column "x" does not exist}. */
+    private static final Pattern SUBJECT = Pattern.compile("\"([^\"]+)\"");
+
     /** Message for a prepared statement whose columns have changed. Drivers then prepare it again, if PostgreSQL's routine is named. */
     static final String CHANGED_COLUMNS = "the columns of the prepared statement have changed: prepare it again";
 
     /** @param statement text of the client, in which the position is looked up */
     static Failure of(Throwable e, String statement) {
         if (e instanceof PgException known) {
-            return new Failure("ERROR", known.sqlState(), text(e), Positions.ofSubject(text(e), statement));
+            return new Failure("ERROR", known.sqlState(), text(e), position(text(e), statement));
         }
         if (e instanceof SQLException sql) {
-            return SqlFailures.of(sql, statement);
+            return SqlFailures.of(sql);
         }
         if (e instanceof FatalException fatal) {
             return fatal(fatal.sqlState(), text(e));
@@ -55,6 +60,18 @@ record Failure(String severity, String sqlState, String message, int position) {
         }
         log.error("Failed to handle a message of a PostgreSQL client", e);
         return error("XX000", "internal error; see the log of the server");
+    }
+
+    /** Returns the place of what a message is about, if the statement has it only once. */
+    private static int position(String message, String statement) {
+        Matcher subject = SUBJECT.matcher(message);
+        if (!subject.find()) {
+            return 0;
+        }
+        Matcher found = Pattern.compile("(?i)(?<!\\w)" + Pattern.quote(subject.group(1)) + "(?!\\w)")
+                .matcher(statement);
+        int start = found.find() ? found.start() : -1;
+        return start < 0 || found.find() ? 0 : statement.codePointCount(0, start) + 1;
     }
 
     static Failure error(String sqlState, String message) {

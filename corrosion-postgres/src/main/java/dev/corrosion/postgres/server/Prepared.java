@@ -65,8 +65,7 @@ final class Prepared {
         return parameters;
     }
 
-    @Nullable
-    ResultColumns columns() {
+    @Nullable ResultColumns columns() {
         return columns;
     }
 

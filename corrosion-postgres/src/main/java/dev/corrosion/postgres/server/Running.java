@@ -29,8 +29,7 @@ final class Running {
 
     /** Part of a statement. */
     interface Work<T> {
-        @Nullable
-        T run() throws IOException, SQLException;
+        @Nullable T run() throws IOException, SQLException;
     }
 
     /** Runs a part of a statement, which can be cancelled meanwhile. */

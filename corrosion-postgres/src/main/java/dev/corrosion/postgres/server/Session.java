@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,7 +113,7 @@ final class Session implements Runnable {
             wire.in().setMaxLength(backend.limits().messageBytes());
             wire.keepOpen();
             serve(new Client(
-                    info, backend.access(token), token == null || token.scopes().contains(Scope.WRITE), parameters));
+                    info, backend.access(token), token == null ? Set.of(Scope.values()) : token.scopes(), parameters));
         } finally {
             sessions.leave();
         }

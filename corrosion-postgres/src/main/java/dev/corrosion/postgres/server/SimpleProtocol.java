@@ -41,13 +41,7 @@ final class SimpleProtocol {
         } catch (FatalException | IOException e) {
             throw e;
         } catch (SQLException | RuntimeException | Error e) {
-            Failure failure = Failure.of(e, text);
-            wire.out().discard();
-            statements.fail();
-            if (failure.isFatal()) {
-                throw new FatalException(failure.sqlState(), failure.message());
-            }
-            failure.write(wire.out());
+            statements.fail(e, text, wire.out());
         }
     }
 

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +28,6 @@ final class SnapshotReads {
 
     private static final int MAX_BYTES = 256 * 1024;
     private static final int OBJECT_BYTES = 48;
-
-    /** A query without these words reads no table. */
-    private static final Pattern READS_TABLE = Pattern.compile("\\b(FROM|IN)\\b", Pattern.CASE_INSENSITIVE);
 
     /** Local writes are counted, since the version of the node shows them only when they are on disk. */
     private record Versions(long writes, Map<ActorId, NodeStatus.Versions> received) {}
@@ -62,7 +58,7 @@ final class SnapshotReads {
     }
 
     void add(String sql, List<@Nullable Object> parameters) {
-        if (complete && READS_TABLE.matcher(sql).find() && queries.add(new Query(sql, new ArrayList<>(parameters)))) {
+        if (complete && queries.add(new Query(sql, new ArrayList<>(parameters)))) {
             bytes += OBJECT_BYTES + sql.length();
             for (Object parameter : parameters) {
                 bytes += OBJECT_BYTES + bytesOf(parameter).length;

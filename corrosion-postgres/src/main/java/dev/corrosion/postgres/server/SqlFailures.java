@@ -10,11 +10,6 @@ import java.util.regex.Pattern;
 /** Translates errors of SQLite and of the node to those of PostgreSQL, by whose codes drivers and frameworks decide. */
 final class SqlFailures {
 
-    /** Errors whose subject is a name in the statement. */
-    private static final Pattern MISSING = Pattern.compile("no such (table|column|function|index): (.+)");
-
-    private static final Pattern NO_COLUMN = Pattern.compile("table (.+) has no column named (.+)");
-    private static final Pattern NEAR = Pattern.compile("near \"(.+)\": syntax error", Pattern.DOTALL);
     private static final Pattern CONSTRAINT =
             Pattern.compile("(?:UNIQUE|NOT NULL|CHECK|FOREIGN KEY) constraint failed:? ?(.*)");
 
@@ -29,7 +24,7 @@ final class SqlFailures {
 
     private SqlFailures() {}
 
-    static Failure of(SQLException failure, String statement) {
+    static Failure of(SQLException failure) {
         SQLException e = failure instanceof BatchUpdateException && failure.getCause() instanceof SQLException cause
                 ? cause
                 : failure;
@@ -47,7 +42,7 @@ final class SqlFailures {
             case "08003" -> Failure.fatal("57P01", reason);
             case "08004" -> Failure.error("40001", reason); // not class 08, for which clients close the connection
             case "40000" -> Failure.error(ended(reason), reason);
-            case "42000", "HY000", "" -> inStatement(e, reason, statement);
+            case "42000", "HY000", "" -> Failure.error(code(e), reason);
             default -> Failure.error(state, reason);
         };
     }
@@ -62,36 +57,6 @@ final class SqlFailures {
         return Failure.error(state, constraint.matches() ? (what + constraint.group(1)).strip() : reason);
     }
 
-    private static Failure inStatement(SQLException e, String reason, String statement) {
-        Matcher missing = MISSING.matcher(reason);
-        if (missing.matches()) {
-            String name = missing.group(2);
-            return switch (missing.group(1)) {
-                case "table" -> at("42P01", "relation \"" + name + "\" does not exist", name, statement);
-                case "column" -> at("42703", "column \"" + name + "\" does not exist", name, statement);
-                case "function" -> at("42883", "function " + name + " does not exist", name, statement);
-                default -> at("42704", reason, name, statement);
-            };
-        }
-        Matcher column = NO_COLUMN.matcher(reason);
-        if (column.matches()) {
-            String name = column.group(2);
-            String message = "column \"" + name + "\" of relation \"" + column.group(1) + "\" does not exist";
-            return at("42703", message, name, statement);
-        }
-        Matcher near = NEAR.matcher(reason);
-        if (near.matches()) {
-            return at("42601", "syntax error at or near \"" + near.group(1) + '"', near.group(1), statement);
-        }
-        if (reason.startsWith("ambiguous column name: ")) {
-            return at("42702", reason, reason.substring(reason.indexOf(": ") + 2), statement);
-        }
-        if (reason.startsWith("wrong number of arguments")) {
-            return Failure.error("42883", reason);
-        }
-        return Failure.error(code(e), reason);
-    }
-
     private static String code(SQLException e) {
         return switch (e.getErrorCode() & PRIMARY_CODE) {
             case BUSY, LOCKED -> "40001";
@@ -102,11 +67,6 @@ final class SqlFailures {
             case FULL -> "53100";
             default -> "42000".equals(e.getSQLState()) ? "42601" : "22000";
         };
-    }
-
-    private static Failure at(String state, String message, String name, String statement) {
-        String last = name.substring(name.lastIndexOf('.') + 1);
-        return new Failure("ERROR", state, message, Positions.of(last, statement));
     }
 
     /** Returns the message of SQLite, which the driver puts in parentheses after its name of the error code. */

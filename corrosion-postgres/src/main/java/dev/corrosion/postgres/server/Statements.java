@@ -1,10 +1,12 @@
 package dev.corrosion.postgres.server;
 
-import dev.corrosion.http.SqlAccess;
+import dev.corrosion.postgres.protocol.FatalException;
+import dev.corrosion.postgres.protocol.MessageWriter;
 import dev.corrosion.postgres.sql.PgStatement;
 import dev.corrosion.postgres.sql.PgStatement.Kind;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -89,17 +91,22 @@ final class Statements implements AutoCloseable {
         }
     }
 
-    /** Called when a statement has failed. */
-    void fail() {
+    /** Fails the transaction, and tells the client why. */
+    void fail(Throwable cause, String text, MessageWriter out) throws IOException {
+        Failure failure = client.told(cause, text);
+        out.discard();
         objects.closePortals();
         transaction.fail();
+        if (failure.isFatal()) {
+            throw new FatalException(failure.sqlState(), failure.message());
+        }
+        failure.write(out);
     }
 
     /**
      * Returns the columns of a statement without running it; null if it returns no rows. Types that are unknown until then are text.
      */
-    @Nullable
-    ResultColumns describe(Prepared prepared) throws SQLException {
+    @Nullable ResultColumns describe(Prepared prepared) throws SQLException {
         ResultColumns known = prepared.columns();
         if (known != null) {
             return known;
@@ -139,11 +146,9 @@ final class Statements implements AutoCloseable {
                         zone(),
                         running);
                 if (kind != Kind.CATALOG_QUERY) {
-                    transaction.ran(statement.sql(), parameters, result);
+                    transaction.ran(prepared.translated().plan(), parameters, result);
                 }
-                if (kind == Kind.WRITE && result.columns() != null) {
-                    requireReadOf(result);
-                }
+
                 yield result;
             }
             case SHOW -> show(statement.sql());
@@ -161,19 +166,6 @@ final class Statements implements AutoCloseable {
                 yield TextResult.done(statement.tag());
             }
         };
-    }
-
-    /** RETURNING reads the changed rows. The error rolls back the write. */
-    private void requireReadOf(Result returned) {
-        boolean permitted = false;
-        try {
-            client.access().requireRead();
-            permitted = true;
-        } finally {
-            if (!permitted) {
-                returned.close();
-            }
-        }
     }
 
     private Connection connection(Translated translated) throws SQLException {
@@ -196,24 +188,7 @@ final class Statements implements AutoCloseable {
     }
 
     void requireAccess(Translated translated) {
-        PgStatement statement = translated.statement();
-        SqlAccess access = client.access();
-        if (translated.plan().locks() && !client.mayWrite()) {
-            throw new PgException("42501", "the token lacks the scope write, which locks of rows need");
-        }
-        switch (statement.kind()) {
-            case QUERY, COPY_OUT ->
-                access.requireRead(statement.sql(), statement.parameters().size());
-            case WRITE, COPY_IN -> access.requireWrite(statement.sql());
-            case CATALOG_QUERY -> {
-                if (access.isLimited()) {
-                    CatalogAccess.require(statement.sql());
-                }
-            }
-            default -> {
-                // needs no permission
-            }
-        }
+        client.require(translated.plan());
     }
 
     private void command(PgStatement statement) throws SQLException {

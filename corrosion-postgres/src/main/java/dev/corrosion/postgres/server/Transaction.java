@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.postgres.sql.Plan;
 import dev.corrosion.postgres.type.PgException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -32,8 +33,7 @@ final class Transaction implements AutoCloseable {
         final String name;
         final Settings.State settings;
 
-        @Nullable
-        Savepoint savepoint;
+        @Nullable Savepoint savepoint;
 
         Mark(String name, Settings.State settings) {
             this.settings = settings;
@@ -111,9 +111,9 @@ final class Transaction implements AutoCloseable {
         return open;
     }
 
-    void ran(String sql, List<@Nullable Object> parameters, JdbcResult result) {
-        if (reads != null) {
-            reads.add(sql, parameters);
+    void ran(Plan plan, List<@Nullable Object> parameters, JdbcResult result) {
+        if (reads != null && !plan.reads().isEmpty()) {
+            reads.add(plan.statement().sql(), parameters);
         }
         if (held && result.isOpen()) {
             cursors.removeIf(cursor -> !cursor.isOpen());

@@ -127,8 +127,7 @@ record Answer(String state, String message, List<List<Object>> rows) {
     }
 
     /** Describes the first difference of the node's rows from these. */
-    @Nullable
-    String difference(Answer node) {
+    @Nullable String difference(Answer node) {
         if (rows.size() != node.rows.size()) {
             return rows.size() + " rows " + this + "; node: " + node.rows.size() + " rows " + node;
         }

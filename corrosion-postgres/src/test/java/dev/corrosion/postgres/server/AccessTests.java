@@ -106,6 +106,9 @@ class AccessTests {
             execute(writer, "UPDATE todo SET title = 'milk'");
             assertRefused(writer, "SELECT * FROM todo").hasMessageContaining("lacks the scope read");
             assertRefused(writer, "UPDATE todo SET title = 'changed' RETURNING title");
+            assertRefused(writer, "UPDATE todo SET title = (SELECT max(word) FROM secret)");
+            assertThatThrownBy(() -> execute(writer, "UPDATE todo SET weight = title::float8"))
+                    .hasMessageNotContaining("milk");
             assertRefused(writer, "LISTEN \"SELECT * FROM todo\"");
             assertRefused(writer, "COPY (SELECT * FROM todo) TO STDOUT");
         }
@@ -127,7 +130,16 @@ class AccessTests {
             }
             assertRefused(connection, "SELECT * FROM secret").hasMessageContaining("has no access to table secret");
             assertRefused(connection, "SELECT title FROM todo WHERE EXISTS (SELECT 1 FROM secret)");
+            execute(connection, "DELETE FROM todo WHERE id IN (SELECT id FROM todo WHERE id = ANY ('{8,9}'))");
             assertRefused(connection, "DELETE FROM secret");
+            assertRefused(connection, "UPDATE todo SET title = word FROM secret");
+            assertRefused(connection, "DELETE FROM todo RETURNING (SELECT max(word) FROM secret)");
+            assertRefused(connection, "WITH todo AS (TABLE secret) SELECT * FROM todo");
+            assertRefused(connection, "WITH secret AS (SELECT 1) SELECT * FROM public.secret");
+            assertRefused(connection, "EXPLAIN DELETE FROM secret");
+            assertRefused(connection, "COPY secret FROM STDIN");
+            assertRefused(connection, "SELECT 'secret'::regclass::oid");
+            assertRefused(connection, "SELECT * FROM information_schema.columns");
             assertRefused(connection, "LISTEN \"SELECT * FROM secret\"");
             assertRefused(connection, "COPY (SELECT * FROM secret) TO STDOUT");
             assertRefused(connection, "SELECT relname FROM pg_class").hasMessageContaining("pg_class");

@@ -2,6 +2,7 @@ package dev.corrosion.postgres.server;
 
 import static dev.corrosion.postgres.server.TestNode.answer;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.StringReader;
@@ -158,5 +159,36 @@ class SettingsTests {
         copy.copyOut("COPY t (tz) TO STDOUT", out);
 
         assertThat(out).hasToString("2024-03-31 03:30:00+02\n2024-10-27 02:30:00+01\n");
+    }
+
+    @Test
+    void preparedStatementFollowsTheZone() throws IOException {
+        try (RawClient client = RawClient.connect(node.port())) {
+            short none = 0;
+            client.send(RawClient.message('P', "day", "SELECT tz::date FROM t", none), RawClient.message('S'))
+                    .answers();
+            client.send(RawClient.message('Q', "SET TIME ZONE 'Asia/Tokyo'"));
+            client.answers();
+            client.send(
+                    RawClient.message('B', "", "day", none, none, none),
+                    RawClient.message('E', "", 0),
+                    RawClient.message('S'));
+
+            assertThat(client.answers()).contains("D 2024-06-02");
+        }
+    }
+
+    @Test
+    void copyKeepsDeclaredSizes() throws Exception {
+        CopyManager copy = connection.unwrap(PGConnection.class).getCopyAPI();
+        String sql = "COPY t (id, price, code) FROM STDIN CSV";
+
+        copy.copyIn(sql, new StringReader("2,23.7881,abcde  \n"));
+
+        assertThat(answer(connection, "SELECT code FROM t WHERE price = 23.79")).isEqualTo("abcde");
+        assertThatThrownBy(() -> copy.copyIn(sql, new StringReader("3,99.995,a\n")))
+                .hasFieldOrPropertyWithValue("SQLState", "22003");
+        assertThatThrownBy(() -> copy.copyIn(sql, new StringReader("3,1,abcdef\n")))
+                .hasFieldOrPropertyWithValue("SQLState", "22001");
     }
 }
