@@ -60,8 +60,7 @@ final class Numbers {
     }
 
     /** Reads a number as people write it. Returns null if the text is none. */
-    @Nullable
-    Object read(String text, ColumnKind kind) {
+    @Nullable Object read(String text, ColumnKind kind) {
         if (isShortInteger(text)) {
             return Long.valueOf(text);
         } else if (text.equals("Infinity") || text.equals("-Infinity")) {

@@ -420,8 +420,7 @@ final class Backlog {
      *
      * @param pending whether this instance must write something before this work
      */
-    @Nullable
-    Work begin(Predicate<Work> pending, long now) {
+    @Nullable Work begin(Predicate<Work> pending, long now) {
         while (nextTime() <= now) {
             BacklogRow entry = delayed.remove().entry();
             entry.delayedUntil = 0;

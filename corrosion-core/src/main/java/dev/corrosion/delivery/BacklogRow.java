@@ -13,12 +13,10 @@ final class BacklogRow {
     long mark = RowState.NONE;
 
     /** Latest row, even if it is deleted; null if this instance has never seen it. */
-    @Nullable
-    ChangedRow row;
+    @Nullable ChangedRow row;
 
     /** Row to which the mark belongs, while the entry is open. */
-    @Nullable
-    ChangedRow handled;
+    @Nullable ChangedRow handled;
 
     /** Whether it has changed since it got a mark for another query, whose result may not show it. */
     boolean isChanged;
@@ -39,15 +37,12 @@ final class BacklogRow {
     /** Time for which it is in the queue of delayed rows. */
     long delayedUntil;
 
-    @Nullable
-    Arrival arrival;
+    @Nullable Arrival arrival;
 
-    @Nullable
-    Request request;
+    @Nullable Request request;
 
     /** What was begun, while it is running. */
-    @Nullable
-    Work work;
+    @Nullable Work work;
 
     BacklogRow(String key) {
         this.key = key;

@@ -274,8 +274,7 @@ final class Instances {
     }
 
     /** Returns what the operator should know about other instances now, or null. */
-    @Nullable
-    DeliveryEffect report(long now) {
+    @Nullable DeliveryEffect report(long now) {
         return waiting.report(now);
     }
 
@@ -322,8 +321,7 @@ final class Instances {
      * @param leaving whether it begins nothing any more
      * @param versions its latest transactions
      */
-    @Nullable
-    Instance toPublish(Set<String> busy, boolean leaving, List<Long> versions, long now) {
+    @Nullable Instance toPublish(Set<String> busy, boolean leaving, List<Long> versions, long now) {
         Set<String> accepted = new TreeSet<>();
         Set<String> gone = new HashSet<>();
         live(now).values().forEach(other -> (other.hasLeft() ? gone : accepted).add(other.run()));

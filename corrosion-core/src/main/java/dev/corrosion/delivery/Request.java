@@ -49,8 +49,7 @@ record Request(
     }
 
     /** Returns why it cannot be delivered while its row is not in the result, or null if it can. */
-    @Nullable
-    String obstacle(int query) {
+    @Nullable String obstacle(int query) {
         if (row == null && content != null && !content.equals("{}")) {
             return "It has left the result, and its content lacks a column of the present query: add the column with"
                     + " json_set and set retry = 1, or forget it";

@@ -12,8 +12,7 @@ class RowJsonTest {
 
     @Test
     void keepsEveryValueAndItsType() {
-        @Nullable
-        Object[] values = {
+        @Nullable Object[] values = {
             null,
             Long.MIN_VALUE,
             1.0,

@@ -61,8 +61,7 @@ public record BackupProperties(
         return directory;
     }
 
-    @Nullable
-    CronExpression times() {
+    @Nullable CronExpression times() {
         return cron.equals(DISABLED) ? null : CronExpression.parse(cron);
     }
 }

@@ -292,8 +292,7 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
     private Statement query(ListenerMethod listener, CorrosionListener annotation) {
         try {
             String sql = Objects.requireNonNull(beans.resolveEmbeddedValue(annotation.value()));
-            @Nullable
-            Object[] values =
+            @Nullable Object[] values =
                     Arrays.stream(annotation.parameters()).map(this::resolve).toArray();
             return Statement.of(sql, values);
         } catch (RuntimeException e) {

@@ -63,8 +63,7 @@ final class JobScheduler {
         return clock().instant();
     }
 
-    @Nullable
-    Instant next(Trigger trigger, Instant after) {
+    @Nullable Instant next(Trigger trigger, Instant after) {
         return trigger.nextExecution(new SimpleTriggerContext(Clock.fixed(after, clock().getZone())));
     }
 
@@ -82,8 +81,7 @@ final class JobScheduler {
     }
 
     /** Returns null if the scheduler takes no tasks, since the application is starting or stopping. */
-    @Nullable
-    Future<?> at(Instant time, Runnable action) {
+    @Nullable Future<?> at(Instant time, Runnable action) {
         TaskScheduler scheduler = registrar.getScheduler();
         try {
             return scheduler == null ? null : scheduler.schedule(task(action), time);

@@ -32,8 +32,7 @@ final class PositionFile {
     }
 
     /** Returns the stored position, or null if there is none. */
-    @Nullable
-    Position read() {
+    @Nullable Position read() {
         try {
             byte[] content = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
             if (content.length != BYTES) {

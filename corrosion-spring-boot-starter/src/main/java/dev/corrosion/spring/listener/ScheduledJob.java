@@ -78,8 +78,7 @@ final class ScheduledJob {
     }
 
     /** Returns the rows of a schedule; null while the listener is not running, or does not know its name in the cluster. */
-    @Nullable
-    ScheduledRuns runs(String suffix) {
+    @Nullable ScheduledRuns runs(String suffix) {
         String task = listeners().storedName(listener());
         return task == null ? null : new ScheduledRuns(template().corrosion(), task, task + suffix);
     }

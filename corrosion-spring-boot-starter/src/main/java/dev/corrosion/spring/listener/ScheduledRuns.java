@@ -51,8 +51,7 @@ record ScheduledRuns(Corrosion node, String task, String gate) {
     }
 
     /** Returns the time from which the schedule counts; null before the first run. */
-    @Nullable
-    Instant last(Instant now) {
+    @Nullable Instant last(Instant now) {
         List<Row> rows = node.query(Statement.of(
                 "SELECT requested_at FROM corrosion_scheduled_runs WHERE task = ? AND requested_at <= ?",
                 gate,
@@ -71,8 +70,7 @@ record ScheduledRuns(Corrosion node, String task, String gate) {
                 ON CONFLICT DO UPDATE SET requested_at = ?4,
                 """;
         String insert = "INSERT INTO corrosion_scheduled_runs (task, run, requested_at) ";
-        @Nullable
-        Object[] values = {
+        @Nullable Object[] values = {
             task,
             gate,
             run,
