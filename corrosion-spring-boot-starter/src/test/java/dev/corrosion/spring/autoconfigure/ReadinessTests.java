@@ -2,6 +2,7 @@ package dev.corrosion.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
@@ -20,10 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -65,6 +69,14 @@ class ReadinessTests {
         @Bean
         CorrosionSchema schema() {
             return new CorrosionSchema("t", SCHEMA);
+        }
+
+        /** Delays the timeout until the peer has answered, however long the handshake takes. */
+        @Bean
+        @ConditionalOnProperty(name = "corrosion.cluster.id", havingValue = "two")
+        ApplicationListener<ApplicationStartedEvent> awaitRefusal(Corrosion corrosion) {
+            return event ->
+                    await().until(() -> corrosion.status().counters().getOrDefault("corrosion.links.refused", 0L) > 0);
         }
 
         /** Number of rows that an application runner sees. */
@@ -130,7 +142,7 @@ class ReadinessTests {
                 other(),
                 "corrosion.cluster.id=two",
                 "corrosion.readiness.wait-for=joined",
-                "corrosion.readiness.timeout=2s",
+                "corrosion.readiness.timeout=100ms",
                 "corrosion.readiness.fail-on-timeout=true"));
 
         FailureAnalysis analysis = new CorrosionFailureAnalyzer().analyze(failure);
