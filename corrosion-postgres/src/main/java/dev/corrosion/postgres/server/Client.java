@@ -21,7 +21,7 @@ record Client(Catalog.SessionInfo info, SqlAccess access, Set<Scope> scopes, Map
 
     /** Tables of the catalogue, and functions that look up a table: they would show a restricted client other tables. */
     private static final Pattern REVEALING =
-            Pattern.compile("(?is)(pg_|information_schema|to_reg|has_|obj_desc|col_desc).*");
+            Pattern.compile("(?is)(pg_|information_schema|to_reg|regclass|has_|obj_desc|col_desc).*");
 
     /** Those of them with which drivers begin, about types, settings and the client itself. */
     private static final Pattern HARMLESS =
@@ -48,7 +48,10 @@ record Client(Catalog.SessionInfo info, SqlAccess access, Set<Scope> scopes, Map
         if (kind != Kind.COPY_IN && !plan.columnNames().isEmpty()) {
             access.requireRead();
         }
-        plan.reads().forEach(this::requireRead);
+        // as on the HTTP API, a token that may write all tables may use them in its writes
+        if (kind != Kind.WRITE || access.isLimited()) {
+            plan.reads().forEach(this::requireRead);
+        }
     }
 
     /** A query finds the tables behind a view, too. */
@@ -68,7 +71,9 @@ record Client(Catalog.SessionInfo info, SqlAccess access, Set<Scope> scopes, Map
     /** Returns what the client may know of an error, since that of a calculation can quote a stored value. */
     Failure told(Throwable e, String statement) {
         Failure failure = Failure.of(e, statement);
-        return e instanceof SQLException && failure.sqlState().matches("(22|0A).*") && !scopes.contains(Scope.READ)
+        return e instanceof SQLException
+                        && failure.sqlState().matches("(22|0A).*|54000")
+                        && !scopes.contains(Scope.READ)
                 ? Failure.error(
                         failure.sqlState(), "a value is invalid; only a token with the scope read is told which")
                 : failure;

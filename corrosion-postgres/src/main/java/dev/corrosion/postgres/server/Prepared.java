@@ -35,7 +35,10 @@ final class Prepared {
 
     static Prepared of(Translated translated) {
         List<PgType> parameters = new ArrayList<>();
-        translated.statement().parameters().forEach(type -> parameters.add(type == null ? PgType.TEXT : type));
+        // the values of COPY come with its rows
+        if (translated.statement().kind() != PgStatement.Kind.COPY_IN) {
+            translated.statement().parameters().forEach(type -> parameters.add(type == null ? PgType.TEXT : type));
+        }
         return new Prepared(translated, parameters);
     }
 

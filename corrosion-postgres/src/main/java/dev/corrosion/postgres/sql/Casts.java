@@ -78,7 +78,7 @@ final class Casts {
             return to(analysis.calls.call("rtrim", value.as(TEXT)), type);
         } else if (from == UNKNOWN && value.type() != UNKNOWN) {
             return to == TEXT
-                    ? new Expr.CatalogCall(value.type().shortName() + "out", type, List.of(value))
+                    ? analysis.calls.inCatalog(value.type().shortName() + "out", type, List.of(value))
                     : value.as(type);
         } else if (to == UNKNOWN) {
             return (from == NUMERIC ? analysis.calls.call("$number", value) : value).as(type);
