@@ -30,7 +30,6 @@ final class Lease implements AutoCloseable {
         new NameFunctions(objects).addTo(functions);
         new DefinitionFunctions(objects).addTo(functions);
         PrivilegeFunctions.addTo(functions);
-        ArrayFunctions.addTo(functions);
         TextFunctions.addTo(functions);
         return functions;
     }

@@ -8,16 +8,10 @@ import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
+import org.sqlite.core.Codes;
 
 /** Makes a {@link CatalogFunction} callable in SQL. */
 final class SqlFunction extends Function {
-
-    /** Types of values in SQLite. */
-    private static final int INTEGER = 1;
-
-    private static final int FLOAT = 2;
-    private static final int TEXT = 3;
-    private static final int BLOB = 4;
 
     private static final int ANY_NUMBER_OF_ARGUMENTS = -1;
 
@@ -54,10 +48,10 @@ final class SqlFunction extends Function {
 
     private @Nullable Object argument(int index) throws SQLException {
         return switch (value_type(index)) {
-            case INTEGER -> value_long(index);
-            case FLOAT -> value_double(index);
-            case TEXT -> value_text(index);
-            case BLOB -> value_blob(index);
+            case Codes.SQLITE_INTEGER -> value_long(index);
+            case Codes.SQLITE_FLOAT -> value_double(index);
+            case Codes.SQLITE_TEXT -> value_text(index);
+            case Codes.SQLITE_BLOB -> value_blob(index);
             default -> null;
         };
     }

@@ -23,14 +23,7 @@ final class TextFunctions {
         functions.put("pg_iregex", strict(arguments -> patterns.find(arguments.text(0), arguments.text(1), true)));
         functions.put("quote_ident", strict(arguments -> Identifiers.quote(arguments.text(0))));
         functions.put("parse_ident", strict(arguments -> JsonArray.write(Identifiers.parse(arguments.text(0)))));
-        functions.put("quote_literal", strict(arguments -> literal(arguments.text(0))));
-        functions.put("quote_nullable", arguments -> arguments.get(0) == null ? "NULL" : literal(arguments.text(0)));
         functions.put("pg_size_pretty", strict(TextFunctions::size));
-    }
-
-    private static String literal(String text) {
-        String quoted = '\'' + text.replace("'", "''") + '\'';
-        return text.indexOf('\\') < 0 ? quoted : " E" + quoted.replace("\\", "\\\\");
     }
 
     /** Changes to the next unit from 10 240 on, with halves rounded away from zero as in PostgreSQL. */

@@ -42,7 +42,8 @@ final class SqlFailures {
             case "08003" -> Failure.fatal("57P01", reason);
             case "08004" -> Failure.error("40001", reason); // not class 08, for which clients close the connection
             case "40000" -> Failure.error(ended(reason), reason);
-            case "42000", "HY000", "" -> Failure.error(code(e), reason);
+            case "42000", "HY000", "" ->
+                Failure.error(reason.startsWith("no such function") ? "42883" : code(e), reason);
             default -> Failure.error(state, reason);
         };
     }

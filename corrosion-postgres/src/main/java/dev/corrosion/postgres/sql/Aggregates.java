@@ -138,12 +138,7 @@ final class Aggregates {
             case "first_value/1", "last_value/1", "lag/1", "lead/1" -> of(name, type, value);
             case "ntile/1" -> of(name, INT4, offset(arguments.get(0), 1, "22014"));
             case "nth_value/2" -> of(name, type, value, offset(arguments.get(1), 1, "22016"));
-            case "lag/2", "lead/2" -> of(name, type, value, offset(arguments.get(1), 0, "0A000"));
-            case "lag/3", "lead/3" -> {
-                List<Expr> values = casts.unified(List.of(value, arguments.get(2)));
-                yield of(
-                        name, values.get(0).type(), values.get(0), offset(arguments.get(1), 0, "0A000"), values.get(1));
-            }
+            case "lag/2", "lead/2", "lag/3", "lead/3" -> neighbour(value);
             default -> throw Calls.undefined(name, arguments);
         };
     }
@@ -159,6 +154,19 @@ final class Aggregates {
         return new Expr.Aggregate(name, type, List.of(values), call.distinct(), List.of(), filter, window);
     }
 
+    /** Analyses lag and lead. SQLite does not always find the row at a negative distance. */
+    private Expr neighbour(Expr value) {
+        String name = call.name();
+        Expr distance = arguments.get(1);
+        if (distance instanceof Expr.Constant constant && constant.value() instanceof Long rows && rows < 0) {
+            name = name.equals("lag") ? "lead" : "lag";
+            distance = Expr.of(-rows);
+        }
+        List<Expr> values =
+                casts.unified(List.of(value, arguments.size() > 2 ? arguments.get(2) : new Expr.Untyped(null, 0)));
+        return of(name, values.get(0).type(), values.get(0), offset(distance, 0, "0A000"), values.get(1));
+    }
+
     private Expr offset(Expr value, int least, String sqlState) {
         return calls.call(
                 "$least",
@@ -171,13 +179,13 @@ final class Aggregates {
     private Expr total(String name, Expr value) {
         PgType type = value.type();
         boolean sum = name.equals("sum");
-        if (type == UNKNOWN || type == FLOAT8 || (type == FLOAT4 && !sum)) {
-            return of(name, sum ? type : FLOAT8, value);
+        if (type == UNKNOWN || type == FLOAT8 || type == FLOAT4) {
+            return sum && type == FLOAT4
+                    ? casts.to(of(name, FLOAT8, value), type)
+                    : of(name, sum ? type : FLOAT8, value);
         }
         Errors.refuse(
-                type == FLOAT4 || type == INTERVAL || type == TIME,
-                name + " of " + type.typeName(),
-                "use double precision");
+                type == INTERVAL || type == TIME, name + " of " + type.typeName(), "use extract(epoch FROM value)");
         only(type == NUMERIC || Types.isInteger(type), value);
         Expr total = type == INT2 || type == INT4 ? of("sum", INT8, value) : exactSum(value);
         return sum ? total : calls.call("/", casts.to(total, NUMERIC), of("count", INT8, value));
@@ -254,10 +262,21 @@ final class Aggregates {
         List<Expr> partition = Lists.map(over.partition(), expressions::key);
         List<Expr.Order> terms = order(over.order());
         Syntax.Frame frame = over.frame();
-        return frame == null
-                ? new Expr.Window(partition, terms, null, null, null)
-                : new Expr.Window(
-                        partition, terms, frame, bound(frame, frame.start(), terms), bound(frame, frame.end(), terms));
+        if (frame == null) {
+            return new Expr.Window(partition, terms, null, null, null);
+        }
+        Expr start = bound(frame, frame.start(), terms);
+        Expr end = bound(frame, frame.end(), terms);
+        if (frame.unit().equals("range")
+                && (start != null || end != null)
+                && terms.get(0).value().type() == NUMERIC) {
+            // SQLite calculates the ends of a frame exactly for integers only
+            terms = Lists.map(
+                    terms,
+                    term -> new Expr.Order(
+                            calls.call("$millionths", term.value()), term.descending(), term.nullsFirst()));
+        }
+        return new Expr.Window(partition, terms, frame, start, end);
     }
 
     private @Nullable Expr bound(Syntax.Frame frame, Syntax.Bound bound, List<Expr.Order> terms) {
@@ -265,6 +284,9 @@ final class Aggregates {
         if (bound.offset() != null && frame.unit().equals("range")) {
             Errors.require(terms.size() == 1, "42P20", "RANGE with an offset needs one value in ORDER BY");
             type = terms.get(0).value().type();
+            if (type == NUMERIC && bound.offset() instanceof Syntax.Digits digits) {
+                return new Expr.Constant(Decimals.millionths(Decimals.of(digits.text())), INT8);
+            }
             Errors.refuse(
                     !Types.isInteger(type) && type != FLOAT8, "RANGE with an offset of " + type.typeName(), "use ROWS");
         }

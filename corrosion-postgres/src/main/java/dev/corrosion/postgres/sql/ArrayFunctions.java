@@ -30,18 +30,8 @@ final class ArrayFunctions {
                 contents(table.of(type), type);
             }
         }
-        table.java(
-                "string_to_array(text,text) text[]?",
-                a -> a.find(0) == null
-                        ? null
-                        : a.text(0).isEmpty()
-                                ? List.of()
-                                : a.find(1) == null
-                                        ? a.text(0)
-                                                .codePoints()
-                                                .mapToObj(Character::toString)
-                                                .toList()
-                                        : TextFunctions.split(a.text(0), a.text(1)));
+        table.java("string_to_array(text,text) text[]?", ArrayFunctions::split);
+        table.java("string_to_array(text,text,text) text[]?", ArrayFunctions::split);
         table.java(
                 "$join(text[],text) text",
                 a -> a.list(0).stream().allMatch(Objects::isNull) ? null : TextFunctions.join(a.list(0), a.text(1)));
@@ -62,6 +52,7 @@ final class ArrayFunctions {
         t.java("[](T[],int8,int4) T", a -> at(a.list(0), a.whole(1) - a.whole(2)));
         t.sql("cardinality(T[]) int4", "json_array_length(#1)");
         t.sql("array_length array_upper(T[],int4) int4", "iif(#2=1,nullif(json_array_length(#1),0),NULL)");
+        t.sql("array_ndims(T[]) int4", "iif(json_array_length(#1),1,NULL)");
         t.sql("array_lower(T[],int4) int4", "iif(#2=1 AND json_array_length(#1),1,NULL)");
         t.java("generate_subscripts(T[],int4,int4) int4[]", a -> IntStream.range(
                         0, a.whole(1) == 1 ? a.list(0).size() : 0)
@@ -105,6 +96,16 @@ final class ArrayFunctions {
                 .toList());
         t.java("$any(T,T[],text) bool?", a -> quantified(type, a, true));
         t.java("$all(T,T[],text) bool?", a -> quantified(type, a, false));
+    }
+
+    private static @Nullable Object split(Arguments a) {
+        if (a.find(0) == null) {
+            return null;
+        }
+        List<String> parts = a.find(1) == null || a.text(0).isEmpty()
+                ? a.text(0).codePoints().mapToObj(Character::toString).toList()
+                : TextFunctions.split(a.text(0), a.text(1));
+        return parts.stream().map(part -> part.equals(a.find(2)) ? null : part).toList();
     }
 
     static @Nullable Object at(List<?> items, long index) {

@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Functions about the schema and the session, which only the connection of the catalogue has, and the types of their results. */
 final class CatalogFunctions {
 
-    private static final Set<String> PREFIXES =
-            Set.of("pg_", "has_", "to_reg", "inet_", "txid_", "array_", "row_security_");
+    private static final Set<String> PREFIXES = Set.of("pg_", "has_", "to_reg", "inet_", "txid_", "row_security_");
 
     private static final Map<String, PgType> TYPES = new HashMap<>();
 
@@ -45,9 +44,7 @@ final class CatalogFunctions {
                 "obj_description",
                 "col_description",
                 "shobj_description",
-                "array_to_string",
                 "quote_ident",
-                "quote_literal",
                 "pg_size_pretty",
                 "pg_get_expr",
                 "pg_get_viewdef",
@@ -66,26 +63,8 @@ final class CatalogFunctions {
                 "inet_client_addr",
                 "pg_describe_object",
                 "pg_get_serial_sequence");
-        put(
-                PgType.TEXT_ARRAY,
-                "string_to_array",
-                "array_remove",
-                "array_cat",
-                "array_append",
-                "array_prepend",
-                "parse_ident");
-        put(
-                PgType.INT4,
-                "pg_backend_pid",
-                "array_length",
-                "array_upper",
-                "array_lower",
-                "array_ndims",
-                "array_position",
-                "cardinality",
-                "inet_server_port",
-                "inet_client_port",
-                "pg_char_to_encoding");
+        put(PgType.TEXT_ARRAY, "parse_ident");
+        put(PgType.INT4, "pg_backend_pid", "inet_server_port", "inet_client_port", "pg_char_to_encoding");
         put(
                 PgType.INT8,
                 "txid_current",

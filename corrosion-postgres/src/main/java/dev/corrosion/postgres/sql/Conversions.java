@@ -15,6 +15,7 @@ import dev.corrosion.postgres.type.PgType;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 
@@ -24,6 +25,8 @@ final class Conversions {
     private static final String INSTANT =
             "iif(#1 GLOB '????-??-??T??:??:??*Z' AND length(#1) IN (20,24,27,30),iif(length(#1)=20,#1,"
                     + "replace(replace(replace(substr(rtrim(#1,'Z'),1,26)||'Z','000Z','Z'),'000Z','Z'),'.Z','Z')),#0)";
+
+    private static final int DOUBLE_BITS = 53;
 
     private Conversions() {}
 
@@ -148,6 +151,13 @@ final class Conversions {
                 "iif(typeof(#1)='text',#2,#0)",
                 a -> a.find(0) instanceof Number && a.find(1) != null ? NUMERIC.parse(a.text(1)) : a.find(1));
         table.java("$number(numeric) unknown", a -> nearest(a.decimal(0)));
+        table.java("$rest(numeric) float8", a -> rest(a.decimal(0)));
+        // bytes are equal to no number
+        table.java(
+                "$exact(numeric) unknown",
+                a -> rest(a.decimal(0)).signum() == 0
+                        ? nearest(a.decimal(0))
+                        : a.decimal(0).stripTrailingZeros().toString().getBytes(StandardCharsets.UTF_8));
         table.java("$store(numeric,text) unknown", a -> storable(a.decimal(0), a.text(1)));
         // SQLite stores JSON that is only a number as a number
         table.java(
@@ -161,9 +171,14 @@ final class Conversions {
     }
 
     private static Object nearest(BigDecimal number) {
-        return BigDecimal.valueOf(number.longValue()).compareTo(number) == 0
-                ? (Object) number.longValue()
-                : (Object) Double.valueOf(number.toString());
+        int bits = number.toBigInteger().bitLength();
+        boolean whole =
+                bits > DOUBLE_BITS || BigDecimal.valueOf(number.longValue()).compareTo(number) == 0;
+        return whole && bits < Long.SIZE ? (Object) number.longValue() : (Object) Double.valueOf(number.toString());
+    }
+
+    private static BigDecimal rest(BigDecimal number) {
+        return number.subtract(Decimals.of(nearest(number)));
     }
 
     private static Object storable(BigDecimal number, String column) {

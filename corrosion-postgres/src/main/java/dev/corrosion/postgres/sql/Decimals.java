@@ -21,14 +21,22 @@ final class Decimals {
     private static final int RELIABLE = 75;
 
     /** Places of the groups of twelve digits into which a value is split for a sum in a window. */
-    static final List<Integer> PARTS = List.of(12, 0, -12, -24);
+    static final List<Integer> PARTS = List.of(12, 0, -12, -24, -36);
 
     private Decimals() {}
 
     static long part(BigDecimal value, int place) {
-        Errors.refuse(value.scale() > 24, "a window over values with so many digits", "round them");
+        Errors.refuse(value.scale() > 36, "a window over values with so many digits", "round them");
         BigInteger digits = value.movePointLeft(place).toBigInteger();
         return (place == PARTS.get(0) ? digits : digits.remainder(BigInteger.TEN.pow(12))).longValueExact();
+    }
+
+    static long millionths(BigDecimal value) {
+        Errors.refuse(
+                value.stripTrailingZeros().scale() > 6 || value.precision() - value.scale() > 12,
+                "RANGE over values with so many digits",
+                "round them");
+        return value.movePointRight(6).longValue();
     }
 
     /** Adds the parts that follow a scale. */

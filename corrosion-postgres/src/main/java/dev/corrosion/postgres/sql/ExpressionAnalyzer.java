@@ -11,8 +11,10 @@ import dev.corrosion.postgres.sql.Syntax.Value;
 import dev.corrosion.postgres.type.PgType;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the expressions of one query their columns and types. */
@@ -20,6 +22,9 @@ final class ExpressionAnalyzer {
     final Analysis analysis;
     final Scope scope;
     private final Casts casts;
+
+    /** A subquery that is repeated, as in GROUP BY, must be an equal node, although its tables get new names. */
+    private final Map<Syntax.Subquery, Expr> subqueries = new HashMap<>();
 
     ExpressionAnalyzer(Analysis analysis, Scope scope) {
         this.analysis = analysis;
@@ -68,7 +73,7 @@ final class ExpressionAnalyzer {
         } else if (value instanceof Syntax.Case cases) {
             return cases(cases);
         } else if (value instanceof Syntax.Subquery subquery) {
-            return subquery(subquery.use(), subquery.query());
+            return subqueries.merge(subquery, subquery(subquery.use(), subquery.query()), (first, again) -> first);
         } else if (value instanceof Syntax.Quantified quantified) {
             return quantified(quantified);
         } else if (value instanceof Syntax.Field field) {

@@ -121,9 +121,27 @@ final class ExpressionEmitter {
             Object number = NUMERIC.parse(digits);
             return number instanceof String ? null : new Expr.Constant(number, UNKNOWN);
         } else if (value instanceof Expr.Stored stored && stored.value() instanceof Expr.Parameter parameter) {
-            return new Expr.Call(Routines.named("$number").get(0), List.of(parameter));
+            return applied("$exact", parameter);
         }
         return value instanceof Expr.Stored stored ? stored.value() : null;
+    }
+
+    private static Expr applied(String routine, Expr argument) {
+        return new Expr.Call(Routines.named(routine).get(0), List.of(argument));
+    }
+
+    /** A parameter may have more digits than a number of SQLite. What is left of it decides between equal numbers. */
+    private List<String> ranked(List<Expr> pair) {
+        if (pair.get(0).type() != NUMERIC
+                || pair.stream().anyMatch(value -> number(value) == null)
+                || pair.stream().noneMatch(value -> value.raw() instanceof Expr.Parameter)) {
+            return sorted(pair);
+        }
+        return Lists.map(
+                pair,
+                value -> value.raw() instanceof Expr.Parameter parameter
+                        ? value(applied("$number", parameter)) + ',' + value(applied("$rest", parameter))
+                        : sorted(List.of(value)).get(0) + ",0");
     }
 
     private String comparison(String operator, Expr left, Expr right) {
@@ -133,11 +151,14 @@ final class ExpressionEmitter {
             String in = in(left instanceof Expr.Column ? List.of(left, right) : List.of(right, left));
             return operator.equals("=") ? in : "(NOT " + in + ')';
         }
+        boolean ordered = operator.matches("[<>]=?");
         List<List<String>> pairs = Lists.zip(
-                Comparisons.items(left), Comparisons.items(right), (first, second) -> sorted(List.of(first, second)));
+                Comparisons.items(left),
+                Comparisons.items(right),
+                (first, second) -> ordered ? ranked(List.of(first, second)) : sorted(List.of(first, second)));
         String first = Lists.join(pairs, pair -> pair.get(0));
         String second = Lists.join(pairs, pair -> pair.get(1));
-        return pairs.size() == 1
+        return pairs.size() == 1 && left.type() != NUMERIC
                 ? '(' + first + ' ' + operator + ' ' + second + ')'
                 : "((" + first + ") " + operator + " (" + second + "))";
     }
@@ -172,7 +193,8 @@ final class ExpressionEmitter {
                 String rows = " FROM json_each(coalesce(" + value(parts.get(1)) + ",'[null]'))";
                 yield '('
                         + (first.type() == NUMERIC
-                                ? value(first.raw()) + " IN (SELECT value+0"
+                                ? value(first.raw()) + " IN (SELECT "
+                                        + value(applied("$exact", new Expr.Column("json_each", "value", NUMERIC)))
                                 : equated(first) + " IN (SELECT value")
                         + rows + (first.type() == UUID ? " UNION ALL SELECT unhex(value,'-')" + rows : "") + "))";
             }

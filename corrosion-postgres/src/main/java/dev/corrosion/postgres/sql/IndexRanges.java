@@ -184,6 +184,11 @@ final class IndexRanges {
         String range = first.descending()
                 ? texts(column, day(last, -48, FIRST), LAST)
                 : texts(column, FIRST, day(last, 72, LAST));
-        return and + '(' + range + numbers(column) + (column.notNull() ? "" : " OR " + name + " IS NULL") + ')';
+        return and
+                + '('
+                + range
+                + numbers(column)
+                + (column.notNull() ? "" : " OR likelihood(" + name + " IS NULL,0.001)")
+                + ')';
     }
 }

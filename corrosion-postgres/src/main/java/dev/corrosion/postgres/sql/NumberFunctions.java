@@ -125,6 +125,7 @@ final class NumberFunctions {
         t.java("abs(T) T", a -> a.decimal(0).abs());
         t.java("scale(T) int4", a -> a.decimal(0).scale());
         t.java("$part(T,int4) int8", a -> Decimals.part(a.decimal(0), (int) a.whole(1)));
+        t.java("$millionths(T) int8", a -> Decimals.millionths(a.decimal(0)));
         t.java("$parts(int8...) T", Decimals::ofParts);
         t.java("sign(T) T", a -> a.decimal(0).signum());
         t.java("round(T) T", a -> Decimals.round(a.decimal(0), 0));
@@ -155,10 +156,12 @@ final class NumberFunctions {
             t.java("abs(T) T", a -> Math.abs(a.real(0)));
         }
         Routines t = table.of(FLOAT8);
-        for (String name :
-                "floor ceil ceiling trunc sin cos tan atan sinh cosh tanh asinh degrees radians".split(" ", -1)) {
+        for (String name : "floor ceil ceiling trunc atan sinh cosh tanh asinh degrees radians".split(" ", -1)) {
             t.sql(name + "(T) T", name + "(#1)");
         }
+        t.java("sin(T) T", a -> Math.sin(a.real(0)));
+        t.java("cos(T) T", a -> Math.cos(a.real(0)));
+        t.java("tan(T) T", a -> Math.tan(a.real(0)));
         t.sql("atan2(T,T) T", "atan2(#1,#2)");
         t.sql("pi() T", "pi()");
         t.sql("sign(T) T", "(sign(#1)+0.0)");

@@ -116,6 +116,10 @@ final class QueryAnalyzer {
         for (Syntax.Common table : with.tables()) {
             String alias = table.alias().name();
             Errors.require(!scope.common.containsKey(alias), "42712", "WITH has \"" + alias + "\" twice");
+            Errors.refuse(
+                    with.recursive() && scope.usedCommon.contains(alias),
+                    "using \"" + alias + "\" before its definition",
+                    "change the order in WITH");
             String name = analysis.source("with " + alias);
             Query query;
             if (with.recursive() && table.query() instanceof Syntax.SetOperation union) {

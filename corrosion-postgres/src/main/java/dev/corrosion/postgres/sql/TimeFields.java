@@ -128,6 +128,7 @@ final class TimeFields {
     private static ZonedDateTime truncated(String unit, ZonedDateTime time) {
         LocalDateTime day = time.toLocalDate().atStartOfDay();
         return switch (unit) {
+            case "millisecond" -> time.withFixedOffsetZone().truncatedTo(ChronoUnit.MILLIS);
             case "second" -> time.withNano(0);
             case "minute" -> time.withFixedOffsetZone().truncatedTo(ChronoUnit.MINUTES);
             case "hour" -> time.withFixedOffsetZone().truncatedTo(ChronoUnit.HOURS);

@@ -65,19 +65,10 @@ class CatalogFunctionsTest {
             quote_ident('Select'); "Select"
             quote_ident('select'); "select"
             quote_ident('a"b'); "a""b"
-            quote_literal('it''s'); 'it''s'
             pg_size_pretty(10239); 10239 bytes
             pg_size_pretty(10240); 10 kB
             pg_size_pretty(1572864); 1536 kB
             pg_size_pretty(123456789); 118 MB
-            array_to_string('["a",null,"c"]', '/'); a/c
-            array_to_string('[1,null]', ',', '*'); 1,*
-            string_to_array('a,b', ','); ["a","b"]
-            string_to_array('ab', NULL); ["a","b"]
-            array_length('[1,2]', 1); 2
-            array_length('[]', 1); -
-            cardinality('[]'); 0
-            array_position('["x","y"]', 'y'); 2
             pg_regex('orders', '^(ord.*)$'); 1
             pg_regex('Orders', '^(ord.*)$'); 0
             pg_iregex('Orders', '^(ord.*)$'); 1
