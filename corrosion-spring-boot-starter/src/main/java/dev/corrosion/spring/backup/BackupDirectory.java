@@ -124,9 +124,12 @@ final class BackupDirectory {
         }
     }
 
-    /** Deletes the oldest backups, and what killed nodes have left. The caller has the lock. */
-    void clean(int kept) throws IOException {
-        for (BackupReport.StoredBackup old : list().stream().skip(kept).toList()) {
+    /** Deletes the oldest of the backups before this time, and what killed nodes have left. The caller has the lock. */
+    void clean(int kept, Instant latest) throws IOException {
+        for (BackupReport.StoredBackup old : list().stream()
+                .filter(backup -> latest.isAfter(backup.at()))
+                .skip(kept)
+                .toList()) {
             Files.deleteIfExists(Path.of(old.file()));
             log.info("Deleted the old backup {}", old.file());
         }

@@ -32,6 +32,12 @@ public final class BackupSchedule implements SmartLifecycle {
     /** Time until the next attempt if a backup is due and could not be made, and maximum time between two checks. */
     private static final Duration RETRY = Duration.ofMinutes(5);
 
+    /** Time between two checks while another node makes the backup. */
+    private static final Duration LOCKED_PAUSE = Duration.ofSeconds(30);
+
+    /** A backup that is dated further ahead comes from a wrong clock. It neither delays nor displaces others. */
+    private static final Duration MAX_AHEAD = Duration.ofHours(1);
+
     private static final int PERCENT = 100;
 
     private final Corrosion corrosion;
@@ -100,8 +106,7 @@ public final class BackupSchedule implements SmartLifecycle {
             log.info("Postponed the scheduled backup until this node has received the data of a peer");
             return RETRY;
         }
-        write(false);
-        return Duration.ZERO;
+        return write(false) ? Duration.ZERO : LOCKED_PAUSE;
     }
 
     /** Returns when a backup is due, or null if that is never. */
@@ -109,10 +114,16 @@ public final class BackupSchedule implements SmartLifecycle {
         if (times == null) {
             return null;
         }
-        if (present.isEmpty()) {
+        Instant latest = clock.instant().plus(MAX_AHEAD);
+        Instant newest = present.stream()
+                .map(BackupReport.StoredBackup::at)
+                .filter(latest::isAfter)
+                .findFirst()
+                .orElse(null);
+        if (newest == null) {
             return clock.instant();
         }
-        ZonedDateTime next = times.next(present.get(0).at().atZone(ZoneId.systemDefault()));
+        ZonedDateTime next = times.next(newest.atZone(ZoneId.systemDefault()));
         return next == null ? null : next.toInstant();
     }
 
@@ -120,12 +131,13 @@ public final class BackupSchedule implements SmartLifecycle {
      * Makes a backup, unless another node is making one.
      *
      * @param wanted whether to make it even if another node has just made one
+     * @return false if another node is making one
      */
-    private void write(boolean wanted) {
+    private boolean write(boolean wanted) {
         Closeable lock = directory.lock().orElse(null);
         if (lock == null) {
             log.info("Another node is making a backup in {}", directory.path());
-            return;
+            return false;
         }
         try (lock) {
             Instant due = next(directory.list());
@@ -135,9 +147,10 @@ public final class BackupSchedule implements SmartLifecycle {
                         directory.file(clock.instant()),
                         (written, expected) -> runningPercent =
                                 (int) Math.min(PERCENT, expected == 0 ? 0 : written * PERCENT / expected));
-                directory.clean(kept);
+                directory.clean(kept, clock.instant().plus(MAX_AHEAD));
                 mode.grant(backup.file());
             }
+            return true;
         } catch (IOException e) {
             throw new CorrosionException(
                     "cannot delete old backups or set the mode of the new one in " + directory.path() + ": " + e, e);

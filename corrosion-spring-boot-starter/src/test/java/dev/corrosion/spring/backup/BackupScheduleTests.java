@@ -135,7 +135,7 @@ class BackupScheduleTests {
             BackupSchedule other = schedule(second, 7, false);
             Closeable lock = new BackupDirectory(backups).lock().orElseThrow();
             try (lock) {
-                other.check();
+                assertThat(other.check()).as("pause").isPositive();
                 assertThat(times(other)).isEmpty();
             }
             schedule.check();
@@ -205,5 +205,17 @@ class BackupScheduleTests {
                 .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
         assertThat(download).exists();
         assertThatThrownBy(() -> new BackupProperties(backups, DAILY, 7, "416")).hasMessageContaining("in quotes");
+    }
+
+    @Test
+    void continuesAfterBackupOfWrongClock() throws IOException {
+        BackupSchedule schedule = schedule(node, 1, false);
+        Instant future = now.plus(Duration.ofDays(400));
+        Files.createFile(new BackupDirectory(backups).file(future));
+
+        schedule.check();
+
+        assertThat(times(schedule)).containsExactly(future, now);
+        assertThat(schedule.report().next()).isEqualTo(local("2026-12-25T03:00"));
     }
 }
