@@ -4,6 +4,8 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.SqlTokenizer;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +22,10 @@ final class RowRestore {
 
     /** Rows that are printed for people. */
     private static final int MAX_SHOWN = 50;
+
+    /** First tokens of the operators that compare. */
+    private static final List<String> COMPARISONS =
+            List.of("=", "<", ">", "!", "IS", "IN", "NOT", "LIKE", "GLOB", "BETWEEN");
 
     private final CorrosionClient client;
     private final Path backup;
@@ -45,6 +51,9 @@ final class RowRestore {
         this.backup = backup;
         this.table = TableShape.read(client, table);
         this.overwrite = overwrite;
+        if (this.table.key().isEmpty()) {
+            throw BackupCheck.refusal(table + " is a view or has no primary key; 'corrosion tables' lists the tables");
+        }
         List<String> present =
                 DatabaseFile.query(backup, Statement.of("SELECT name FROM pragma_table_info(?)", this.table.name()))
                         .stream()
@@ -66,7 +75,28 @@ final class RowRestore {
                         columns.stream().noneMatch(column -> column.name().equalsIgnoreCase(name)))
                 .toList();
         this.query = Statement.of("SELECT " + TableShape.names(columns) + " FROM " + TableShape.quote(this.table.name())
-                + (condition == null ? "" : " WHERE (" + condition + "\n)"));
+                + (condition == null ? "" : " WHERE (" + strict(condition) + "\n)"));
+    }
+
+    /**
+     * SQLite takes a parameter for NULL, and a misspelt name in double quotes for a text, so that the condition may match all rows.
+     * Names before a comparison get back quotes, which never mean a text.
+     */
+    private static String strict(String condition) {
+        StringBuilder result = new StringBuilder(condition);
+        List<SqlToken> tokens = SqlTokenizer.tokenize(condition);
+        for (int i = tokens.size() - 1; i >= 0; i--) {
+            SqlToken token = tokens.get(i);
+            if (token.kind() == SqlToken.Kind.PARAMETER) {
+                throw BackupCheck.refusal("--where has the parameter " + token.text() + "; write its value instead");
+            }
+            if (token.kind() == SqlToken.Kind.QUOTED
+                    && i + 1 < tokens.size()
+                    && COMPARISONS.stream().anyMatch(tokens.get(i + 1)::is)) {
+                result.replace(token.start(), token.end(), "`" + token.name().replace("`", "``") + "`");
+            }
+        }
+        return result.toString();
     }
 
     /** Writes the rows, or only prints them. */
@@ -89,15 +119,19 @@ final class RowRestore {
     }
 
     private void preview(Output output) {
-        List<Row> shown = new ArrayList<>();
-        DatabaseFile.read(backup, query, BATCH, rows -> {
-            List<Row> different = different(rows);
-            restored += different.size();
-            different.stream()
-                    .limit(output.isForPeople() ? MAX_SHOWN - shown.size() : Long.MAX_VALUE)
-                    .forEach(shown::add);
-        });
-        output.print(columns.stream().map(TableShape.Column::name).toList(), shown);
+        long shown = output.isForPeople() ? MAX_SHOWN : Long.MAX_VALUE;
+        output.printResult(printer -> DatabaseFile.read(backup, query, BATCH, rows -> {
+            for (Row row : different(rows)) {
+                if (++restored <= shown) {
+                    printer.accept(row);
+                }
+            }
+        }));
+        if (restored == 0 && !output.isForPeople()) {
+            output.print(columns.stream().map(TableShape.Column::name).toList(), List.of()); // the header
+        } else if (restored > shown) {
+            output.err().println("These are the first " + shown + " rows; --csv or --json prints all");
+        }
     }
 
     private void writeAll() {

@@ -262,4 +262,30 @@ class RestoreTests {
         assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).contains("Restored to");
         assertThat(process.waitFor()).isZero();
     }
+
+    @Test
+    void refusesConditionsThatSqliteWouldMisread() {
+        assertThat(restore("--table=todo", "--where=\"titel\" <> 'title 1'").err())
+                .contains("no such column: titel");
+        assertThat(restore("--table=todo", "--where=id IS NOT ?").err()).contains("write its value");
+        assertThat(agent.values(COUNT)).containsExactly(0L);
+
+        assertThat(restore("--table=todo", "--where=\"title\" IN (\"title 1\", '\"?') -- one")
+                        .err())
+                .contains("1 row of");
+    }
+
+    @Test
+    void saysThatPreviewIsCut() {
+        assertThat(restore("--table=todo", "--dry-run").err()).contains("first 50", "1200 rows");
+        assertThat(restore("--table=todo", "--dry-run", "--csv").out()).hasLineCount(1201);
+        assertThat(restore("--table=todo", "--dry-run", "--csv", "--where=0").out())
+                .startsWith("id,")
+                .hasLineCount(1);
+    }
+
+    @Test
+    void refusesView() {
+        assertThat(restore("--table=healthy_instances").err()).contains("nothing was restored", "view");
+    }
 }
