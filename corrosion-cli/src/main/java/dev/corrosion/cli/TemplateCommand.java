@@ -26,14 +26,14 @@ import picocli.CommandLine.Parameters;
             "The syntax is that of Pebble, close to Jinja and Twig:",
             "",
             "  upstream orders {",
-            "  {% for i in services(\"orders\") %}",
+            "  {%% for i in services(\"orders\") %%}",
             "    server {{ i.address }};",
-            "  {% endfor %}",
+            "  {%% endfor %%}",
             "  }",
             "",
-            "query(\"SELECT ...\", value) returns the rows of any query. Values cannot break out of their place in the",
-            "file: in HTML, XML and JSON they are escaped, elsewhere other characters than those of addresses, names and",
-            "paths are replaced by _. {{ value | raw }} writes a value as it is."
+            "query(\"SELECT ...\", value) returns the rows of any query. Values cannot break out of their place in the"
+                    + " file: in HTML, XML and JSON they are escaped, elsewhere other characters than those of addresses, names and"
+                    + " paths are replaced by _. {{ value | raw }} writes a value as it is."
         })
 final class TemplateCommand implements Callable<Integer> {
 
@@ -64,6 +64,7 @@ final class TemplateCommand implements Callable<Integer> {
             throw new CorrosionException("--command-timeout must not be negative");
         }
         List<TemplateTask> tasks = templates.stream().map(TemplateTask::parse).toList();
+        TemplateTask.requireOwnTargets(tasks);
         try (CorrosionClient client = once ? agent.connect() : agent.connectForLong()) {
             return once ? renderOnce(tasks, client) : follow(tasks, client);
         }

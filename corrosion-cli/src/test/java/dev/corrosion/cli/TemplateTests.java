@@ -236,4 +236,17 @@ class TemplateTests {
         await().until(() -> ProcessHandle.allProcesses()
                 .noneMatch(process -> process.info().commandLine().orElse("").endsWith("sleep " + seconds)));
     }
+
+    @Test
+    void refusesTargetThatIsATemplateOrAnotherTarget() throws IOException {
+        assertThat(render("{{ 1 }}", "./nginx.peb").err()).contains("a file of its own");
+        assertThat(template).hasContent("{{ 1 }}");
+
+        Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("a.conf"));
+        Path other = Files.writeString(directory.resolve("other.peb"), "2");
+        assertThat(agent.run("template", "--once", template + ":" + link, other + ":" + directory + "/a.conf")
+                        .err())
+                .contains("a file of its own");
+        assertThat(directory.resolve("a.conf")).doesNotExist();
+    }
 }

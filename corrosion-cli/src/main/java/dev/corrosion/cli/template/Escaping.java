@@ -4,8 +4,6 @@ import io.pebbletemplates.pebble.extension.escaper.EscapingStrategy;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.core.io.JsonStringEncoder;
 
 /**
@@ -21,8 +19,6 @@ enum Escaping {
     /** Single word of a configuration file. */
     WORD;
 
-    private static final Logger log = LoggerFactory.getLogger(Escaping.class);
-
     /** Everything except letters, digits and what occurs in addresses, paths, versions and patterns of hosts. */
     private static final Pattern UNSAFE = Pattern.compile("[^\\p{L}\\p{N}._:/@+=,~*\\[\\]-]");
 
@@ -36,18 +32,19 @@ enum Escaping {
         };
     }
 
-    EscapingStrategy strategy() {
+    /** @param changed called for each value that loses characters */
+    EscapingStrategy strategy(Runnable changed) {
         return switch (this) {
             case HTML -> text -> text;
             case JSON -> text -> String.valueOf(JsonStringEncoder.getInstance().quoteAsCharArray(text));
-            case WORD -> Escaping::word;
+            case WORD -> text -> word(text, changed);
         };
     }
 
-    private static String word(String text) {
+    private static String word(String text, Runnable changed) {
         String safe = UNSAFE.matcher(text).replaceAll("_");
         if (!safe.equals(text)) {
-            log.warn("Replaced characters of a value that could change the meaning of the file: {}", safe);
+            changed.run();
         }
         return safe;
     }

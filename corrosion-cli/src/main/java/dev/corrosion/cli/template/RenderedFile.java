@@ -37,10 +37,7 @@ record RenderedFile(Path path) {
      * @throws CorrosionException if it is a directory or a device, or has no directory
      */
     static RenderedFile of(Path target) throws IOException {
-        Path path = target.toAbsolutePath();
-        for (int i = 0; i < MAX_LINKS && Files.isSymbolicLink(path); i++) {
-            path = path.resolveSibling(Files.readSymbolicLink(path));
-        }
+        Path path = followLinks(target);
         if (Files.isSymbolicLink(path) || (Files.exists(target) && !Files.isRegularFile(target))) {
             throw new CorrosionException(
                     "the target " + target + " is not a regular file; name a file or a link to one");
@@ -49,6 +46,14 @@ record RenderedFile(Path path) {
             throw new CorrosionException("cannot write " + target + "; create the directory " + path.getParent());
         }
         return new RenderedFile(path);
+    }
+
+    static Path followLinks(Path target) throws IOException {
+        Path path = target.toAbsolutePath();
+        for (int i = 0; i < MAX_LINKS && Files.isSymbolicLink(path); i++) {
+            path = path.resolveSibling(Files.readSymbolicLink(path));
+        }
+        return path;
     }
 
     /**

@@ -3,8 +3,12 @@ package dev.corrosion.cli.template;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +49,28 @@ public record TemplateTask(Path source, Path target, String command) {
         return new TemplateTask(Path.of(parts[0]), Path.of(parts[1]), parts.length > 2 ? parts[2] : "");
     }
 
+    /** Refuses a task that would overwrite its template, or what another template has written. */
+    public static void requireOwnTargets(List<TemplateTask> tasks) throws IOException {
+        Map<Path, Path> sources = new HashMap<>();
+        for (TemplateTask task : tasks) {
+            Path source = realPath(task.source);
+            Path target = realPath(task.target);
+            if (target.equals(source)
+                    || !sources.computeIfAbsent(target, file -> source).equals(source)) {
+                throw new CorrosionException(task.target
+                        + " is its template or the target of another one; give each target a file of its own");
+            }
+        }
+    }
+
+    private static Path realPath(Path file) throws IOException {
+        Path path = RenderedFile.followLinks(file);
+        Path directory = path.getParent();
+        return directory != null && Files.isDirectory(directory)
+                ? directory.toRealPath().resolve(path.getFileName())
+                : path;
+    }
+
     /**
      * Renders the file once.
      *
@@ -57,7 +83,7 @@ public record TemplateTask(Path source, Path target, String command) {
 
     /** Like {@link #renderOnce(Corrosion)}, with the time after which the command is killed; zero for never. */
     public boolean renderOnce(Corrosion corrosion, Duration timeout) throws IOException, InterruptedException {
-        write(new TemplateRenderer(source, target, corrosion::query).render());
+        write(new TemplateRenderer(source, target, corrosion::query));
         return reload(timeout);
     }
 
@@ -71,7 +97,7 @@ public record TemplateTask(Path source, Path target, String command) {
         Semaphore changes = new Semaphore(0);
         try (LiveResults results = new LiveResults(corrosion, changes::release)) {
             TemplateRenderer renderer = new TemplateRenderer(source, target, results::get);
-            write(renderer.render()); // an error in the template ends the command at the start only
+            write(renderer); // an error in the template ends the command at the start only
             boolean rendered = true;
             long pause = 1;
             while (true) {
@@ -91,7 +117,7 @@ public record TemplateTask(Path source, Path target, String command) {
 
     private boolean renderAgain(TemplateRenderer renderer) {
         try {
-            write(renderer.render());
+            write(renderer);
             return true;
         } catch (CorrosionException | IOException e) {
             log.error("Failed to render {}; it keeps its content until an attempt succeeds: {}", target, reason(e));
@@ -99,9 +125,16 @@ public record TemplateTask(Path source, Path target, String command) {
         }
     }
 
-    private void write(String text) throws IOException {
-        if (RenderedFile.of(target).replace(text, !command.isBlank())) {
+    private void write(TemplateRenderer renderer) throws IOException {
+        if (RenderedFile.of(target).replace(renderer.render(), !command.isBlank())) {
             log.info("Rendered {}", target);
+            if (renderer.changedValues() > 0) { // the command line shows only errors; the values may be passwords
+                log.error(
+                        "Characters that could change the meaning of {} were replaced by _ in {} of its values;"
+                                + " write values that you trust with '| raw'",
+                        target,
+                        renderer.changedValues());
+            }
         }
     }
 
