@@ -302,7 +302,7 @@ public final class ApplicationDelivery {
     }
 
     private CompletionStage<?> storeWitnessed(String listener) {
-        List<Statement> all = witness.end(listener, query);
+        List<Statement> all = witness.end(listener, storedName() != null, query);
         for (int from = 0; from < all.size(); from += Departures.MAX_BATCH) {
             List<Statement> batch = all.subList(from, Math.min(all.size(), from + Departures.MAX_BATCH));
             CompletableFuture<Void> next = new CompletableFuture<>();

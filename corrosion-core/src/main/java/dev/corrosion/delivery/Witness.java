@@ -31,6 +31,9 @@ final class Witness implements Disposable {
     private final Map<String, ChangedRow> changed = new LinkedHashMap<>();
     private final Set<String> known = new HashSet<>();
 
+    /** Rows that have left and entered again, so that their mark may be that of an earlier time in the result. */
+    private final Set<String> returned = new HashSet<>();
+
     /** Nodes of versions that write no receipts, and the rows that were seen with a mark since there are any. */
     private final Set<String> earlier = new HashSet<>();
 
@@ -77,6 +80,7 @@ final class Witness implements Disposable {
 
     /** Subscribes anew, since an earlier subscription may still be reporting history. */
     void watch(boolean isSynced) {
+        Set<String> left = new HashSet<>();
         follow(options.query(), row -> SharedDelivery.key(options.key(), row), (all, rows) -> {
             watching.complete(null);
             if (!all && isDeployed.getAsBoolean()) {
@@ -84,6 +88,11 @@ final class Witness implements Disposable {
                     if (changed.replace(key, row) == null
                             && (isSynced || node.id().equals(row.author()))) {
                         add(key, row);
+                    }
+                    if (row.isDeleted() && changed.containsKey(key)) {
+                        left.add(key);
+                    } else if (left.remove(key)) {
+                        returned.add(key);
                     }
                 });
             }
@@ -116,25 +125,31 @@ final class Witness implements Disposable {
         }
     }
 
-    /** Ends, and returns the statements that store the rows under this name unless they have been handled. */
-    List<Statement> end(String name, int query) {
+    /**
+     * Ends, and returns the statements that store the rows under this name unless they have been handled.
+     *
+     * @param isSettled false if another application may get the name, which must not be called with rows of this query
+     */
+    List<Statement> end(String name, boolean isSettled, int query) {
         dispose();
         DeliveryTables tables = new DeliveryTables(name, query);
         boolean isSure = earlier.isEmpty() || !name.equals(options.name());
+        String reason = isSettled ? Request.LEFT : Request.STOPPED + query;
         List<Statement> statements = new ArrayList<>();
         changed.forEach((key, row) -> {
             // A row that an earlier version has removed was probably removed by its method.
             boolean isHandled = !isSure && (marked.contains(key) || earlier.contains(String.valueOf(row.author())));
-            if (row.isDeleted() && !known.contains(key) && !isHandled) {
+            if (row.isDeleted() && (!known.contains(key) || returned.contains(key)) && !isHandled) {
                 List<Long> states = List.of(RowState.of(query, row.row()));
                 boolean waits = isSure && statements.size() < Departures.MAX_WAITING;
                 statements.add(tables.store(
-                        new Batch.Stored(key, row.row(), states, false, isSure ? Request.LEFT : UNSURE, waits),
+                        new Batch.Stored(key, row.row(), states, false, isSure ? reason : UNSURE, waits),
                         node.millis()));
             }
         });
         changed.clear();
         known.clear();
+        returned.clear();
         marked.clear();
         return statements;
     }

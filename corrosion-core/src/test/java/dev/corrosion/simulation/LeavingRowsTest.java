@@ -340,4 +340,29 @@ class LeavingRowsTest {
         app.run(30);
         assertThat(app.mailed("|shop")).isEqualTo(orders(1, 60));
     }
+
+    @Test
+    void handledRowThatPassesAgainWhileASeedIsSilentIsDelivered() {
+        app.pay(1, 2);
+        app.run(2);
+        restartWithSilentSeed();
+        app.write("UPDATE account SET balance = 0 WHERE id = 1", "UPDATE account SET balance = NULL, owner = 'bob'");
+        app.ship();
+        app.run(30);
+        assertThat(app.calls).filteredOn(call -> call.startsWith("shop INSERT")).containsExactly("shop INSERT 1 bob");
+        assertThat(app.listed()).isEmpty();
+    }
+
+    @Test
+    void rowsThatPassWhileTheListenerBeginsAreDeliveredOnce() {
+        app.callTime = Duration.ofMillis(5);
+        restartWithSilentSeed();
+        app.run(8);
+        for (int order = 1; order <= 60; order++) {
+            app.pay(order, order);
+            app.ship();
+        }
+        app.run(30);
+        assertThat(app.mailed("shop")).isEqualTo(orders(1, 60));
+    }
 }

@@ -184,4 +184,19 @@ class ListenerNamesTest {
         app.run(8);
         assertThat(app.mailed(".*")).isEqualTo(orders(1, 5));
     }
+
+    @Test
+    void instanceThatStopsWithoutANameGivesNoRowsToAnotherApplication() {
+        app.joinTimeout = 10;
+        app.start(0, "audit");
+        app.run(1);
+        app.pay(1, 1);
+        app.ship();
+        app.stop(0);
+        app.query = SharedWork.LATER;
+        app.start(0, "shop");
+        app.run(20);
+        assertThat(app.calls).isEmpty();
+        assertThat(app.listed()).containsExactly("INSERT 1 retry 0");
+    }
 }
