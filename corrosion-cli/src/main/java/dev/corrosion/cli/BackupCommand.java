@@ -1,6 +1,7 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.Backup;
+import dev.corrosion.NodeStatus;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.store.FileMode;
 import java.io.IOException;
@@ -40,11 +41,23 @@ final class BackupCommand extends AgentCommand {
     int run(CorrosionClient client) throws IOException {
         FileMode permissions = FileMode.parse(mode);
         Path target = Files.isDirectory(file) ? file.resolve(NAME.format(Instant.now())) : file;
+        boolean mayLackData = mayLackData(client.status());
         ProgressBar bar = new ProgressBar(output.err());
         Backup backup =
                 client.backup(target, (written, expected) -> bar.show(written / MEGABYTE, expected / MEGABYTE, " MB"));
         permissions.grant(backup.file());
         output.err().println(backup.bytes() + " bytes written to " + backup.file());
+        if (mayLackData) {
+            output.err()
+                    .println(
+                            "The backup may lack data: the node has not caught up with another one since its start. See 'corrosion status'");
+        }
         return SUCCESS;
+    }
+
+    /** A node that is meant to be alone has no members, and no warning about its seed nodes. */
+    private static boolean mayLackData(NodeStatus status) {
+        return !status.activity().sync().synced()
+                && !(status.members().isEmpty() && status.warnings().isEmpty());
     }
 }

@@ -7,14 +7,22 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.cli.TestAgent.Result;
+import dev.corrosion.http.HttpApi;
+import dev.corrosion.http.HttpApiOptions;
+import dev.corrosion.http.server.HttpServer;
+import dev.corrosion.http.server.HttpServerOptions;
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -150,5 +158,29 @@ class BackupTests {
         assertThat(restore("--table=missing").err()).contains("there is no table missing");
         assertThat(restore("--table=todo", "--where=colour = 1").err()).contains("no such column: colour");
         assertThat(restore().status()).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("long")
+    void warnsIfNodeHasNotReachedItsCluster() throws IOException {
+        try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+                Corrosion alone = Corrosion.open(CorrosionOptions.builder()
+                        .database(directory.resolve("alone/corrosion.db"))
+                        .bootstrap(List.of("127.0.0.1:" + silent.getLocalPort()))
+                        .port(0)
+                        .build());
+                HttpApi api = new HttpApi(alone, HttpApiOptions.DEFAULT);
+                HttpServer server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0))) {
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> alone.unavailable().isEmpty()
+                            && !alone.status().warnings().isEmpty());
+
+            Result result = TestAgent.runWithoutAgent(
+                    "backup",
+                    directory + "/empty.db",
+                    "--agent=http://127.0.0.1:" + server.address().getPort());
+
+            assertThat(result.err()).contains("bytes written", "may lack data");
+        }
     }
 }
