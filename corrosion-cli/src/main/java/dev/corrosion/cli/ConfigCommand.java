@@ -4,11 +4,13 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.cli.ConfigLayout.Place;
+import dev.corrosion.cli.ConfigLayout.RowKey;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.diagnosis.Finding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,7 +24,7 @@ import picocli.CommandLine.Parameters;
         description = "Reads and changes the configuration of applications in the table config.",
         subcommands = {
             ConfigCommand.Get.class,
-            ConfigCommand.Set.class,
+            ConfigSetCommand.class,
             ConfigCommand.Remove.class,
             ConfigCommand.ListAll.class,
             ConfigImportCommand.class,
@@ -31,6 +33,21 @@ import picocli.CommandLine.Parameters;
 final class ConfigCommand {
 
     private static final String WHERE = " WHERE namespace = ? AND application = ? AND profile = ?";
+
+    private static final int NAMED_ROWS = 10;
+
+    /** Prints a remark about some rows, if there are any. */
+    static void note(Output output, String text, List<RowKey> keys) {
+        if (!keys.isEmpty()) {
+            String names = keys.stream().limit(NAMED_ROWS).map(RowKey::describe).collect(Collectors.joining(" "));
+            String rest = keys.size() > NAMED_ROWS ? " and " + (keys.size() - NAMED_ROWS) + " more" : "";
+            output.err().println(Terminal.printable(text + ": " + names + rest));
+        }
+    }
+
+    static boolean lacksScopeRead(CorrosionException failure) {
+        return String.valueOf(failure.getMessage()).contains("lacks the scope read");
+    }
 
     /** Finds single values that look like a condition but are none. */
     static List<Finding> findings(CorrosionClient client) {
@@ -94,10 +111,14 @@ final class ConfigCommand {
             return new Place(application, profile);
         }
 
-        void requireOneProfile() {
-            if (!profile.matches("[^,|&!()]*")) {
+        void requireSingleNames() {
+            if (!profile.matches("[^,|&!()]*") || !profile.equals(profile.strip())) {
                 throw new CorrosionException(
                         "--profile takes one name, not '" + profile + "'; repeat the command for each profile");
+            }
+            if (!application.matches("[^,]+") || !application.equals(application.strip())) {
+                throw new CorrosionException("--application takes one name, not '" + application
+                        + "'; repeat the command for each application, or leave the option out for all");
             }
         }
 
@@ -152,28 +173,6 @@ final class ConfigCommand {
                 throw new CorrosionException("there is no value for " + key + "; 'corrosion config list' shows all");
             }
             output.out().println(Cells.csv(rows.get(0).get(0)));
-            return SUCCESS;
-        }
-    }
-
-    /** {@code corrosion config set}. */
-    @Command(name = "set", description = "Sets a value, which running applications take over at once.")
-    static final class Set extends AgentCommand {
-
-        @Parameters(index = "0", paramLabel = "KEY", description = "Name of a property.")
-        private String key = "";
-
-        @Parameters(index = "1", paramLabel = "VALUE", description = "Its value.")
-        private String value = "";
-
-        @Mixin
-        private final Scope scope = new Scope();
-
-        @Override
-        int run(CorrosionClient client) {
-            scope.requireOneProfile();
-            ConfigDocument.requireEffect("", key, value);
-            client.write(scope.put(scope.place(), key, value));
             return SUCCESS;
         }
     }

@@ -3,6 +3,7 @@ package dev.corrosion.cli;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.TextFile;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,15 @@ import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /** Reads configuration files with the loaders of Spring Boot, and writes properties for them. */
 final class ConfigFile {
@@ -44,7 +54,9 @@ final class ConfigFile {
         byte[] content = Files.readAllBytes(file);
         List<Map<String, String>> parsed = lower.endsWith(".properties")
                 ? properties(name, decodeProperties(name, content, notes))
-                : yaml(name, TextFile.read(content, name));
+                : lower.endsWith(".json")
+                        ? json(name, TextFile.read(content, name))
+                        : yaml(name, TextFile.read(content, name));
         return IntStream.range(0, parsed.size())
                 .mapToObj(i -> ConfigDocument.of(
                         parsed.size() == 1 ? name : name + " (document " + (i + 1) + ")", parsed.get(i)))
@@ -82,6 +94,36 @@ final class ConfigFile {
             afterBackslash = character == '\\' && !afterBackslash;
         }
         return load(new PropertiesPropertySourceLoader(), "a properties file", name, ascii.toString());
+    }
+
+    /** Rewrites JSON for the loader of YAML, which would take comments and missing commas for text, and round numbers. */
+    private static List<Map<String, String>> json(String name, String text) {
+        JsonFactory factory = JsonFactory.builder()
+                .enable(
+                        JsonReadFeature.ALLOW_JAVA_COMMENTS,
+                        JsonReadFeature.ALLOW_YAML_COMMENTS,
+                        JsonReadFeature.ALLOW_TRAILING_COMMA,
+                        JsonReadFeature.ALLOW_SINGLE_QUOTES,
+                        JsonReadFeature.ALLOW_UNQUOTED_PROPERTY_NAMES)
+                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+                .build();
+        StringWriter plain = new StringWriter();
+        try (JsonParser in = factory.createParser(ObjectReadContext.empty(), text);
+                JsonGenerator out = factory.createGenerator(ObjectWriteContext.empty(), plain)) {
+            while (in.nextToken() != null) {
+                if (in.currentToken().isNumeric()) {
+                    out.writeString(in.getString());
+                } else {
+                    out.copyCurrentEvent(in);
+                }
+            }
+        } catch (JacksonException e) {
+            String line =
+                    e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr() + ",";
+            throw new CorrosionException(name + line + " is not valid JSON: " + e.getOriginalMessage(), e);
+        }
+        return yaml(name, plain.toString());
     }
 
     private static List<Map<String, String>> yaml(String name, String text) {

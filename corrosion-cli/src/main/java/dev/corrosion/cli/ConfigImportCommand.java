@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.cli.ConfigLayout.Place;
+import dev.corrosion.cli.ConfigLayout.RowKey;
 import dev.corrosion.cli.ConfigLayout.Source;
 import dev.corrosion.client.CorrosionClient;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -24,8 +24,6 @@ import picocli.CommandLine.Parameters;
 /** {@code corrosion config import}. */
 @Command(name = "import", description = "Sets all values of a file or of a Config Server's folder, in one transaction.")
 final class ConfigImportCommand extends AgentCommand {
-
-    private static final int NAMED_ROWS = 10;
 
     @Parameters(paramLabel = "FILE", description = "A .properties, .yaml or .json file, or a folder.")
     private Path file = Path.of("");
@@ -49,40 +47,33 @@ final class ConfigImportCommand extends AgentCommand {
             description = "Endings of file names in a folder that are profiles. Default: inferred from the folder")
     private @Nullable List<String> profiles;
 
-    private record Key(Place place, String name) {
-
-        String describe() {
-            return place.application() + (place.profile().isEmpty() ? "" : "," + place.profile()) + "/" + name;
-        }
-    }
-
     @Override
     int run(CorrosionClient client) throws IOException {
         boolean isFolder = Files.isDirectory(file);
         ConfigLayout layout = new ConfigLayout(isFolder ? folder() : singleFile());
-        Map<Key, String> wanted = new LinkedHashMap<>();
+        Map<RowKey, String> wanted = new LinkedHashMap<>();
         layout.rows()
-                .forEach((place, values) -> values.forEach((key, value) -> wanted.put(new Key(place, key), value)));
+                .forEach((place, values) -> values.forEach((key, value) -> wanted.put(new RowKey(place, key), value)));
         if (wanted.isEmpty()) {
             throw new CorrosionException(file + " has no values");
         }
         List<String> applications = layout.applications();
         boolean prunes = prune == null ? isFolder : prune;
-        Map<Key, Row> present;
+        Map<RowKey, Row> present;
         try {
             present = present(client);
         } catch (CorrosionException e) {
-            if (dryRun || prunes || !String.valueOf(e.getMessage()).contains("lacks the scope read")) {
+            if (dryRun || prunes || !ConfigCommand.lacksScopeRead(e)) {
                 throw e;
             }
             write(client, removalsWithoutReading(layout, wanted), wanted);
             note(wanted.size() + " values set; other rows still apply, and cannot be listed without the scope read");
             return SUCCESS;
         }
-        List<Key> removed = new ArrayList<>();
-        List<Key> kept = new ArrayList<>();
-        List<Key> ofOthers = new ArrayList<>();
-        for (Key key : present.keySet()) {
+        List<RowKey> removed = new ArrayList<>();
+        List<RowKey> kept = new ArrayList<>();
+        List<RowKey> ofOthers = new ArrayList<>();
+        for (RowKey key : present.keySet()) {
             if (!applications.contains(key.place().application())) {
                 ofOthers.add(key);
             } else if (!wanted.containsKey(key)) {
@@ -107,6 +98,11 @@ final class ConfigImportCommand extends AgentCommand {
             note(wanted.size() + " values set" + (removed.isEmpty() ? "" : ", " + removed.size() + " removed"));
         }
         note("Rows that are not in " + file + " still apply; --prune removes them", kept);
+        note(
+                "The order of profiles changes (" + ConfigLayout.PROFILE_ORDER + "), also for these rows",
+                kept.stream()
+                        .filter(key -> getsAnotherOrder(key.place(), present, wanted))
+                        .toList());
         note("Rows of applications without a file stay", isFolder ? ofOthers : List.of());
         note(
                 "Values with {cipher} stay encrypted, so the applications need the key (encrypt.*)",
@@ -117,11 +113,18 @@ final class ConfigImportCommand extends AgentCommand {
         return SUCCESS;
     }
 
+    private static boolean getsAnotherOrder(Place place, Map<RowKey, Row> present, Map<RowKey, String> wanted) {
+        RowKey key = new RowKey(new Place(place.application(), ""), ConfigLayout.PROFILE_ORDER);
+        String order = wanted.get(key);
+        Row old = present.get(key);
+        return !place.profile().isEmpty() && order != null && (old == null || !order.equals(old.get("value")));
+    }
+
     private List<Source> singleFile() throws IOException {
         if (profiles != null) {
             throw new CorrosionException("--profiles is for a folder; the profile of a file is given with --profile");
         }
-        scope.requireOneProfile();
+        scope.requireSingleNames();
         return List.of(new Source(scope.place(), ConfigFile.read(file, this::note)));
     }
 
@@ -133,21 +136,21 @@ final class ConfigImportCommand extends AgentCommand {
         return ConfigFolder.read(file, profiles, this::note);
     }
 
-    private Map<Key, Row> present(CorrosionClient client) {
-        Map<Key, Row> present = new LinkedHashMap<>();
+    private Map<RowKey, Row> present(CorrosionClient client) {
+        Map<RowKey, Row> present = new LinkedHashMap<>();
         for (Row row : client.query(Statement.of(
                 "SELECT application, profile, key, value, format FROM config WHERE namespace = ? AND ? IN ('', profile) ORDER BY 1, 2, 3",
                 scope.namespace(),
                 scope.place().profile()))) {
-            present.put(new Key(new Place(Cells.csv(row.get(0)), Cells.csv(row.get(1))), Cells.csv(row.get(2))), row);
+            present.put(RowKey.of(row), row);
         }
         return present;
     }
 
     /** Removes the lists that the file replaces, in the file's spelling. */
-    private List<Statement> removalsWithoutReading(ConfigLayout layout, Map<Key, String> wanted) {
+    private List<Statement> removalsWithoutReading(ConfigLayout layout, Map<RowKey, String> wanted) {
         return wanted.keySet().stream()
-                .map(key -> new Key(key.place(), key.name().replaceFirst("\\[0].*", "")))
+                .map(key -> new RowKey(key.place(), key.name().replaceFirst("\\[0].*", "")))
                 .distinct()
                 .filter(list -> layout.covers(list.place(), list.name()))
                 .flatMap(list -> wanted.containsKey(list)
@@ -158,16 +161,17 @@ final class ConfigImportCommand extends AgentCommand {
                 .toList();
     }
 
-    private void write(CorrosionClient client, List<Statement> removals, Map<Key, String> wanted) {
+    private void write(CorrosionClient client, List<Statement> removals, Map<RowKey, String> wanted) {
         List<Statement> statements = new ArrayList<>(removals);
         wanted.forEach((key, value) -> statements.add(scope.put(key.place(), key.name(), value)));
         client.write(statements.toArray(Statement[]::new));
     }
 
-    private void printDifference(Map<Key, Row> present, List<Key> removed, Map<Key, String> wanted) {
+    private void printDifference(Map<RowKey, Row> present, List<RowKey> removed, Map<RowKey, String> wanted) {
         List<String> columns = List.of("change", "application", "profile", "key", "value");
         List<Row> lines = new ArrayList<>();
-        for (Key key : Stream.concat(removed.stream(), wanted.keySet().stream()).toList()) {
+        for (RowKey key :
+                Stream.concat(removed.stream(), wanted.keySet().stream()).toList()) {
             Row old = present.get(key);
             String value = wanted.get(key);
             if (old != null && value != null && value.equals(old.get("value")) && "value".equals(old.get("format"))) {
@@ -190,16 +194,12 @@ final class ConfigImportCommand extends AgentCommand {
         }
     }
 
-    private static Row line(List<String> columns, String change, Key key, @Nullable Object value) {
+    private static Row line(List<String> columns, String change, RowKey key, @Nullable Object value) {
         return Row.of(columns, change, key.place().application(), key.place().profile(), key.name(), value);
     }
 
-    private void note(String text, List<Key> keys) {
-        if (!keys.isEmpty()) {
-            note(text + ": "
-                    + keys.stream().limit(NAMED_ROWS).map(Key::describe).collect(Collectors.joining(" "))
-                    + (keys.size() > NAMED_ROWS ? " and " + (keys.size() - NAMED_ROWS) + " more" : ""));
-        }
+    private void note(String text, List<RowKey> keys) {
+        ConfigCommand.note(output, text, keys);
     }
 
     private void note(String text) {

@@ -1,6 +1,7 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Row;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -34,6 +35,20 @@ final class ConfigLayout {
         String describe() {
             return (application.equals(SHARED) ? "all applications" : "application " + application)
                     + (profile.isEmpty() ? "" : ", profile " + profile);
+        }
+    }
+
+    /** Identifies a row in its namespace. */
+    record RowKey(Place place, String name) {
+
+        static RowKey of(Row row) {
+            return new RowKey(
+                    new Place(Cells.csv(row.get("application")), Cells.csv(row.get("profile"))),
+                    Cells.csv(row.get("key")));
+        }
+
+        String describe() {
+            return place.application() + (place.profile().isEmpty() ? "" : "," + place.profile()) + "/" + name;
         }
     }
 

@@ -172,8 +172,71 @@ class ConfigImportTests {
             assertThat(ConfigEnvironments.config(guarded, "import", folder, "--token", secret)
                             .err())
                     .contains("lacks the scope read");
-            assertThat(guarded.values("SELECT key FROM config ORDER BY 1")).containsExactly("a[0]", "b[0]", "c", "d");
+            ConfigEnvironments.config(guarded, "set", "e", "1", "--token", secret);
+            assertThat(guarded.values("SELECT key FROM config ORDER BY 1"))
+                    .containsExactly("a[0]", "b[0]", "c", "d", "e");
         }
+    }
+
+    @Test
+    void setChangesAllSpellings() throws IOException {
+        succeed("import", file("a.yml", "bound.max-size: 1"));
+
+        Result result = succeed("set", "bound.maxSize", "2");
+
+        assertThat(ConfigEnvironments.bound(ConfigEnvironments.ofTable(agent, "orders", ""))
+                        .maxSize())
+                .isEqualTo("2");
+        assertThat(result.err()).contains("bound.max-size");
+    }
+
+    @Test
+    void setRefusesWhatApplicationsWouldNotSee() {
+        succeed("set", "admins", "ann,bob");
+        agent.write("INSERT INTO config (key, value, format) VALUES ('b.yml', 'b: 1', 'yaml')");
+        List<Object> before = rows();
+
+        assertThat(ConfigEnvironments.config(agent, "set", "admins[0]", "eve").err())
+                .contains("whole list");
+        assertThat(ConfigEnvironments.config(agent, "set", "b.yml", "b: 2").err())
+                .contains("is a document");
+        for (String option : List.of("--application=", "--application=a,b", "--profile=dev ")) {
+            assertThat(ConfigEnvironments.config(agent, "set", "a", "1", option).err())
+                    .contains("one name");
+        }
+        assertThat(rows()).isEqualTo(before);
+    }
+
+    @Test
+    void setNamesTheRowsThatOverrideIt() throws IOException {
+        file("application-prod.yml", "a: 1");
+        file("orders.yml", "a: 2");
+        succeed("import", folder);
+
+        assertThat(succeed("set", "a", "3", "--profile=prod").err()).contains("orders,prod/a");
+        assertThat(succeed("set", "a", "3", "--profile=prod", "--application=orders")
+                        .err())
+                .isEmpty();
+    }
+
+    @Test
+    void namesTheRowsThatGetAnotherOrderOfProfiles() throws IOException {
+        succeed("import", file("a.yml", ON + "dev\na: 1\n---\n" + ON + "prod\na: 2"));
+        Path second = file("b.yml", ON + "prod\nb: 1\n---\n" + ON + "dev\nb: 2");
+
+        assertThat(succeed("import", second).err()).containsPattern("order of profiles.*application,dev/a");
+        assertThat(succeed("import", second).err()).doesNotContain("order of profiles");
+    }
+
+    @Test
+    void jsonIsNotTakenForYaml() throws IOException {
+        succeed("import", file("a.json", "{/* c */ \"a\": 1 // d\n, \"b\": [1.10, \"x\\/\u0085😀\"]}"));
+
+        assertThat(rows())
+                .containsExactly("application//a=1", "application//b[0]=1.10", "application//b[1]=x/\u0085😀");
+        assertThat(ConfigEnvironments.config(agent, "import", file("a.json", "{\n\"a\": [1 2]}"))
+                        .err())
+                .contains("line 2, is not valid JSON");
     }
 
     @Test
