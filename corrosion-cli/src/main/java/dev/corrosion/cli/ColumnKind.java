@@ -31,7 +31,7 @@ enum ColumnKind {
             return REAL;
         } else if (type.matches("(NUM|DEC|MONEY).*")) {
             return DECIMAL;
-        } else if (type.startsWith("BOOL")) {
+        } else if (type.matches("BOOL.*|BIT(\\(1\\))?")) {
             return BOOLEAN;
         }
         return type.matches("(DATE|TIMESTAMP).*") ? DATE : OTHER;

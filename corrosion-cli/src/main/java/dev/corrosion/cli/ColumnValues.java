@@ -25,7 +25,10 @@ final class ColumnValues {
             Pattern.compile("[-+]?\\d{4,10}-(0[1-9]|1[0-2])-(0[1-9]|[12]\\d|3[01])([T ].*)?|-?infinity");
 
     /** Seconds or milliseconds since 1970, or a Julian day. Five digits are the days that spreadsheets count. */
-    private static final Pattern NUMERIC_DATE = Pattern.compile("-?(\\d{1,4}|\\d{6,})(\\.\\d+(E\\d+)?)?");
+    private static final Pattern NUMERIC_DATE = Pattern.compile("0|-?[1-9](\\d{0,3}|\\d{5,}(\\.\\d+)?|\\.\\d+E\\d+)");
+
+    /** How spreadsheets save an integer of twelve or more digits. */
+    private static final Pattern ROUNDED = Pattern.compile("-?\\d[.,]\\d{1,5}E\\+1[1-9]");
 
     private static final ColumnValues AS_EXPORTED = new ColumnValues(new Numbers(Numbers.Mark.POINT, ','), false);
 
@@ -76,11 +79,32 @@ final class ColumnValues {
         return switch (kind) {
             case TEXT -> text;
             case ANY -> field.isQuoted() ? text : Numbers.asExported(text);
-            case OTHER -> Numbers.isPlain(bare) ? Numbers.exact(bare, kind) : text;
-            case INTEGER, REAL, DECIMAL -> require(numbers.read(TextFile.strip(text), kind), text, "a number");
+            case OTHER -> Numbers.isPlain(bare) ? converted(bare) : text;
+            case INTEGER, REAL, DECIMAL -> require(number(TextFile.strip(text), kind), text, "a number");
             case BOOLEAN -> require(truth(bare), text, "true, false, 1 or 0");
             case DATE -> require(date(bare), text, "a date like 2027-03-01");
         };
+    }
+
+    private @Nullable Object number(String text, ColumnKind kind) {
+        if (kind == ColumnKind.INTEGER
+                && !lenient
+                && text.contains("E")
+                && ROUNDED.matcher(text).matches()) {
+            throw new IllegalArgumentException("'" + text
+                    + "' looks rounded by a spreadsheet: save the column with all digits, or accept it with --lenient");
+        }
+        return numbers.read(text, kind);
+    }
+
+    /** Returns the number that SQLite makes of a text, unless that would change a code such as 007 or 12e3. */
+    private Object converted(String text) {
+        Object number = Numbers.exact(text, ColumnKind.OTHER);
+        if (!lenient && Numbers.asExported(text) instanceof String) {
+            throw new IllegalArgumentException("SQLite would store '" + text + "' as " + number
+                    + ": declare the column as TEXT, or accept it with --lenient");
+        }
+        return number;
     }
 
     private static @Nullable Object typed(String text, ColumnKind kind) {

@@ -26,6 +26,9 @@ final class CsvFile {
 
     private boolean first = true;
 
+    private long previousLine;
+    private List<Field> previous = List.of();
+
     CsvFile(DataFile file, String beginning) throws IOException {
         this.file = file;
         this.header = CsvHeader.find(file, beginning);
@@ -112,7 +115,24 @@ final class CsvFile {
             }
             file.note(line, "the primary key of a row is the empty text");
         }
+        requireSameWidth(line, fields);
         return row;
+    }
+
+    /** Empty fields beyond the header are harmless in all rows. In some, a separator in a value may have shifted the rest. */
+    private void requireSameWidth(long line, List<Field> fields) {
+        if (!first
+                && !file.lenient
+                && fields.size() != previous.size()
+                && Math.max(fields.size(), previous.size()) > columns.size()) {
+            String advice = "quote values that contain the separator " + header.separator()
+                    + ", or ignore the empty fields at the end with --lenient";
+            throw fields.size() > previous.size()
+                    ? otherWidth(line, fields, advice)
+                    : otherWidth(previousLine, previous, advice);
+        }
+        previousLine = line;
+        previous = fields;
     }
 
     private CorrosionException otherWidth(long line, List<Field> fields, String advice) {

@@ -42,6 +42,12 @@ final class ExportCommand extends AgentCommand {
                             "Note: " + table
                                     + " was read in parts, since one query failed or was too large. Transactions that ran meanwhile may be included in part; 'corrosion backup' keeps one moment.");
         }
+        if (scan.count() == 0) {
+            output.err()
+                    .println(
+                            "Note: " + table
+                                    + " has no rows on this node. If you expect some, check with 'corrosion status' that it has joined its cluster.");
+        }
         return SUCCESS;
     }
 

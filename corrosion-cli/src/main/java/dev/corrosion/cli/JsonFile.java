@@ -67,8 +67,10 @@ final class JsonFile {
     private @Nullable Object value(JsonParser json, ColumnKind kind) {
         return switch (json.currentToken()) {
             case VALUE_NULL -> null;
-            case VALUE_TRUE -> 1L;
-            case VALUE_FALSE -> 0L;
+            case VALUE_TRUE, VALUE_FALSE ->
+                kind == ColumnKind.TEXT || kind == ColumnKind.OTHER
+                        ? json.getString()
+                        : json.getBooleanValue() ? 1L : 0L;
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT ->
                 kind == ColumnKind.TEXT ? json.getString() : Numbers.exact(json.getString(), kind);
             case START_OBJECT, START_ARRAY -> text(copy(json), kind);

@@ -56,6 +56,10 @@ final class TableScan {
         }
     }
 
+    long count() {
+        return count;
+    }
+
     private Statement next(long limit) {
         String select = "SELECT " + TableShape.names(table.all()) + " FROM " + TableShape.quote(table.name());
         List<Column> key = table.key();

@@ -74,6 +74,13 @@ class ImportValuesTests {
                 arguments("id,n\n1,9007199254740993.0", "n", 9007199254740993L),
                 arguments("id,b\n1,TRUE", "b", 1L),
                 arguments("id,x\n1,007", "x", "007"),
+                arguments("id,a\n1,x,", "a", "x"),
+                arguments("id,u\n1,70", "u", 70L),
+                arguments("id,r\n1,1.23457E+15", "r", 1.23457e15),
+                arguments("id,d\n1,2461465.5", "d", 2461465.5),
+                arguments("{\"id\":1,\"a\":true}", "a", "true"),
+                arguments("{\"id\":1,\"u\":false}", "u", "false"),
+                arguments("{\"id\":1,\"b\":true}", "b", 1L),
                 arguments("{\"id\":1,\"a\":1.10}", "a", "1.10"),
                 arguments(
                         "{\"id\":1,\"a\":[{\"p\":0.12345678901234567890}]}", "a", "[{\"p\":0.12345678901234567890}]"));
@@ -103,6 +110,15 @@ class ImportValuesTests {
                 arguments("id,b\n1,maybe", "is not true, false"),
                 arguments("id,d\n1,01/02/2027", "is not a date"),
                 arguments("id,d\n1,45352", "is not a date"),
+                arguments("id,d\n1,01.03", "is not a date"),
+                arguments("id,d\n1,2027.10", "is not a date"),
+                arguments("id,d\n1,010327", "is not a date"),
+                arguments("id,u\n1,0930", "would store '0930' as 930"),
+                arguments("{\"id\":1,\"u\":\"12e3\"}", "would store '12e3' as 12000"),
+                arguments("id,a\n1.23457E+15,x", "rounded by a spreadsheet"),
+                arguments("id;n\n1;4,00638E+12", "rounded by a spreadsheet"),
+                arguments("id,r,n\n1,1,5,\n2,2,", "line 2, has 4 fields"),
+                arguments("id,r,n\n1,2,\n2,1,5,", "line 3, has 4 fields"),
                 arguments("id,a\n,x", "line 2: column id needs a value"),
                 arguments("id,a,n\n1,x,1\n2,y", "line 3, has 2 fields"),
                 arguments("idd;a\n1;x", "has no column idd"),
@@ -147,6 +163,20 @@ class ImportValuesTests {
 
         assertThat(agent.values("SELECT n FROM t ORDER BY id")).containsExactly(12000L, 12L, "n/a");
         assertThat(load("t", "id,a\n1,ü", "--encoding=US-ASCII").err()).contains("line 2, is not US-ASCII");
+    }
+
+    @Test
+    void lenientAcceptsDoubtfulRows() throws IOException {
+        load("t", "id,u,n\n1,007,1.5E+12,\n2,8,9", "--lenient");
+
+        assertThat(agent.values("SELECT u, n FROM t ORDER BY id")).containsExactly(7L, 1_500_000_000_000L, 8L, 9L);
+    }
+
+    @Test
+    void exportMentionsThatThereAreNoRows() {
+        assertThat(agent.run("export", "t").err()).contains("has no rows");
+        agent.write("INSERT INTO t (id) VALUES (1)");
+        assertThat(agent.run("export", "t").err()).isEmpty();
     }
 
     @Test
