@@ -179,7 +179,9 @@ final class Aggregates {
     private Expr total(String name, Expr value) {
         PgType type = value.type();
         boolean sum = name.equals("sum");
-        if (type == UNKNOWN || type == FLOAT8 || type == FLOAT4) {
+        if (type == UNKNOWN && !sum) {
+            return casts.to(of(name, FLOAT8, value), NUMERIC);
+        } else if (type == UNKNOWN || type == FLOAT8 || type == FLOAT4) {
             return sum && type == FLOAT4
                     ? casts.to(of(name, FLOAT8, value), type)
                     : of(name, sum ? type : FLOAT8, value);
@@ -288,10 +290,12 @@ final class Aggregates {
                 return new Expr.Constant(Decimals.millionths(Decimals.of(digits.text())), INT8);
             }
             Errors.refuse(
-                    !Types.isInteger(type) && type != FLOAT8, "RANGE with an offset of " + type.typeName(), "use ROWS");
+                    !Types.isInteger(type) && type != FLOAT8 && type != UNKNOWN,
+                    "RANGE with an offset of " + type.typeName(),
+                    "use ROWS");
         }
         // SQLite takes no function here
-        return type == FLOAT8 && bound.offset() instanceof Syntax.Digits
+        return (type == FLOAT8 || type == UNKNOWN) && bound.offset() instanceof Syntax.Digits
                 ? new Expr.Constant(Double.valueOf(((Syntax.Digits) bound.offset()).text()), type)
                 : expressions.clause(bound.offset(), type, "a frame");
     }

@@ -5,6 +5,7 @@ import static dev.corrosion.postgres.type.PgType.BYTEA;
 import static dev.corrosion.postgres.type.PgType.JSON;
 
 import dev.corrosion.postgres.sql.Routine.Arguments;
+import dev.corrosion.postgres.type.JsonArray;
 import dev.corrosion.postgres.type.PgType;
 import java.util.Arrays;
 import java.util.Collections;
@@ -20,12 +21,12 @@ final class ArrayFunctions {
     private ArrayFunctions() {}
 
     static void addTo(Routines table) {
-        for (PgType type : Values.SCALARS) {
+        for (PgType type : Lists.concat(Values.SCALARS, List.of(PgType.UNKNOWN))) {
             if (type != JSON) {
                 table.of(type).java("greatest(T...) T?", a -> extreme(type, a.all(), 1));
                 table.of(type).java("least(T...) T?", a -> extreme(type, a.all(), -1));
             }
-            if (type != BYTEA) {
+            if (type != BYTEA && type != PgType.UNKNOWN) {
                 shapes(table.of(type), type);
                 contents(table.of(type), type);
             }
@@ -35,6 +36,8 @@ final class ArrayFunctions {
         table.java(
                 "$join(text[],text) text",
                 a -> a.list(0).stream().allMatch(Objects::isNull) ? null : TextFunctions.join(a.list(0), a.text(1)));
+        table.java("$any(unknown,unknown,text) bool?", a -> quantified(PgType.UNKNOWN, a, true));
+        table.java("$all(unknown,unknown,text) bool?", a -> quantified(PgType.UNKNOWN, a, false));
         table.sql("$brackets(text) text", "('['||#1||']')");
         table.sql("$item(unknown) text", "json_quote(#1)");
         table.sql("$pair(unknown,int8) record", "json_object('x',#1,'n',#2)");
@@ -134,7 +137,8 @@ final class ArrayFunctions {
     private static @Nullable Boolean quantified(PgType type, Arguments a, boolean deciding) {
         Object value = a.find(0);
         boolean unknown = a.raw().get(1) == null;
-        for (Object item : a.list(1)) {
+        List<?> items = type == PgType.UNKNOWN && !unknown ? JsonArray.parse(a.text(1)) : a.list(1);
+        for (Object item : items) {
             if (value == null || item == null) {
                 unknown = true;
             } else if ((a.text(2).indexOf("<=>".charAt(1 + Integer.signum(Values.compare(type, value, item)))) >= 0)

@@ -152,7 +152,11 @@ final class Calls {
         PgType second = Types.base((right instanceof Expr.Untyped ? left : right).type());
         boolean untyped = left instanceof Expr.Untyped || right instanceof Expr.Untyped;
         // a literal has the type of the other side if there is such an operator
-        PgType both = first == second ? first : Types.common(first, second) == UNKNOWN ? UNKNOWN : null;
+        PgType common = Types.common(first, second);
+        boolean open = (first == UNKNOWN || second == UNKNOWN)
+                && common != null
+                && (common == UNKNOWN || Types.NUMBERS.contains(common));
+        PgType both = first == second || open ? common : null;
         if (both == null || Routines.exact(name, List.of(both, both)) == null) {
             boolean texts = name.equals("||")
                     && !Types.isArray(first)

@@ -203,12 +203,13 @@ final class Casts {
 
     /** Converts values that are compared with each other. */
     List<Expr> compared(List<Expr> values) {
-        PgType common = common(values, "42883");
-        PgType literals = Types.base(common) == TEXT && common != BPCHAR ? TEXT : common;
         Expr open = values.stream()
                 .filter(value -> value.type() == UNKNOWN && !(value instanceof Expr.Untyped))
                 .findFirst()
                 .orElse(null);
+        PgType widest = common(values, "42883");
+        PgType common = open != null && Types.NUMBERS.contains(widest) ? UNKNOWN : widest;
+        PgType literals = Types.base(common) == TEXT && common != BPCHAR ? TEXT : common;
         List<Expr> typed = Lists.map(
                 values,
                 value -> !(value instanceof Expr.Untyped)

@@ -65,7 +65,10 @@ final class Comparisons {
         boolean member = operator.equals("=") && !all;
         if (right instanceof Expr.Subquery rows && rows.use() == Syntax.Use.ROWS) {
             if (!member) {
-                return quantified(operator, left, Aggregates.array(analysis, rows.query(), rows.parts()), all);
+                Expr array = Aggregates.array(analysis, rows.query(), rows.parts());
+                return rows.query().values().get(0).type() == UNKNOWN
+                        ? withEach(operator, casts.to(left, UNKNOWN), array.as(UNKNOWN), all)
+                        : quantified(operator, left, array, all);
             }
             List<List<Expr>> pairs = pairs(items(left), rows.query().values());
             Query query = analysis.queries.converted(
@@ -78,8 +81,16 @@ final class Comparisons {
             PgType type = casts.typed(left).type();
             array = casts.to(right, Types.array(Types.base(type) == TEXT ? TEXT : type));
         }
-        Expr value = casts.compared(List.of(left, new Expr.Constant(null, Types.element(array.type()))))
-                .get(0);
+        PgType element = Types.element(array.type());
+        Errors.refuse(
+                !member && element == TEXT && left.type() == UNKNOWN && !(left instanceof Expr.Untyped),
+                operator + " between a value without a type and this array",
+                "cast both");
+        Expr value =
+                casts.compared(List.of(left, new Expr.Constant(null, element))).get(0);
+        if (value.type() == UNKNOWN && (!member || element == NUMERIC)) {
+            value = casts.to(value, NUMERIC);
+        }
         if (member && (Types.isInteger(value.type()) || Types.base(value.type()) == UNKNOWN)) {
             return Op.IN_ARRAY.of(BOOL, value, array);
         }
@@ -87,6 +98,10 @@ final class Comparisons {
         if (member && (!Types.isCollated(value.type()) || (value.type() == NUMERIC && value instanceof Expr.Stored))) {
             return Op.IN_ARRAY.of(BOOL, value, array);
         }
+        return withEach(operator, value, array, all);
+    }
+
+    private Expr withEach(String operator, Expr value, Expr array, boolean all) {
         Errors.refuse(!operator.matches("[<>]=?|=|<>"), operator + " with this array", "write ARRAY['a%', 'b%']");
         return analysis.calls.call(all ? "$all" : "$any", value, array, Expr.of(operator));
     }

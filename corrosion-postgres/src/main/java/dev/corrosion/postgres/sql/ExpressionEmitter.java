@@ -195,7 +195,7 @@ final class ExpressionEmitter {
                         + (first.type() == NUMERIC
                                 ? value(first.raw()) + " IN (SELECT "
                                         + value(applied("$exact", new Expr.Column("json_each", "value", NUMERIC)))
-                                : equated(first) + " IN (SELECT value")
+                                : equated(first) + " IN (SELECT value" + (first.type() == PgType.TEXT ? "||''" : ""))
                         + rows + (first.type() == UUID ? " UNION ALL SELECT unhex(value,'-')" + rows : "") + "))";
             }
             case CASE -> {

@@ -1,6 +1,6 @@
 package dev.corrosion.postgres.sql;
 
-import static dev.corrosion.postgres.type.PgType.TEXT;
+import static dev.corrosion.postgres.type.PgType.BOOL;
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
 
 import dev.corrosion.memory.HeapMeter;
@@ -175,6 +175,6 @@ final class Json {
                     ? left.length - right.length
                     : Arrays.compare(left, right, Json::compareParts);
         }
-        return Values.compare(first instanceof String ? TEXT : UNKNOWN, first, second);
+        return Values.compare(first instanceof Boolean ? BOOL : UNKNOWN, first, second);
     }
 }

@@ -37,6 +37,7 @@ final class NumberFunctions {
         for (String name : List.of("-", "abs")) {
             table.java(name + "(unknown) unknown", a -> byValues(name, a));
         }
+        table.java("round(unknown) numeric", a -> Decimals.round(Decimals.of(a.get(0)), 0));
         table.add("$least(int8,int4,text,text) int8?", "iif(#1>=#2,#1,#0)", a -> {
             Errors.require(
                     a.find(0) != null && a.whole(0) >= a.whole(1),

@@ -108,8 +108,10 @@ final class QueryEmitter {
     /** SQLite takes a constant integer, also one to which it reduces a condition, for the number of a result. */
     private String key(Expr value) {
         String sql = expressions.sorted(List.of(value)).get(0);
-        boolean reducible =
-                value.raw() instanceof Expr.Constant || (value.type() == BOOL && !(value instanceof Expr.Column));
+        boolean reducible = value.raw() instanceof Expr.Constant
+                || (value.raw() instanceof Expr.Call call
+                        && call.routine().template().equals("#1"))
+                || (value.type() == BOOL && !(value instanceof Expr.Column));
         return reducible ? "coalesce(" + sql + ",NULL)" : sql;
     }
 

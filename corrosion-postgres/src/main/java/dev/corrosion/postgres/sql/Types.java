@@ -94,7 +94,7 @@ final class Types {
             return first;
         } else if (base(first) == UNKNOWN || base(second) == UNKNOWN) {
             PgType known = base(first) == UNKNOWN ? second : first;
-            return NUMBERS.contains(base(known)) ? UNKNOWN : known;
+            return isInteger(known) ? UNKNOWN : known;
         } else if (base(first) == base(second)) {
             return base(first);
         }

@@ -189,6 +189,15 @@ final class Values {
             case TEXT, BYTEA -> Arrays.compareUnsigned(BYTEA.encode(first, true), BYTEA.encode(second, true));
             case FLOAT4, FLOAT8 -> Double.compare((Double) first + 0.0, (Double) second + 0.0);
             case INTERVAL -> TimeFields.seconds((Interval) first).compareTo(TimeFields.seconds((Interval) second));
+            case UNKNOWN -> {
+                Errors.require(
+                        (first instanceof Number) == (second instanceof Number),
+                        "42883",
+                        "a number cannot be compared with a text; cast one of the values");
+                yield first instanceof Number
+                        ? Decimals.of(first).compareTo(Decimals.of(second))
+                        : compare(TEXT, first, second);
+            }
             default -> ((Comparable<Object>) first).compareTo(second);
         };
     }

@@ -73,6 +73,17 @@ class ProtocolTests {
     }
 
     @Test
+    void runsAPreparedCopy() throws IOException {
+        awaitNoConnections();
+        try (RawClient client = RawClient.connect(node.port())) {
+            client.send(parse("", "COPY secret (id) FROM STDIN"), bind("", ""), execute("", 0));
+            client.send(message('d', new byte[] {'7', '\n'}), message('c'), message('S'));
+
+            assertThat(client.answers()).containsExactly("1", "2", "G", "C COPY 1", "Z I");
+        }
+    }
+
+    @Test
     void skipsUntilSyncAfterError() throws IOException {
         awaitNoConnections();
         try (RawClient client = RawClient.connect(node.port())) {
