@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Runs statements on PostgreSQL and on a node, counts the verdicts, and keeps small examples. */
 final class Comparison {
@@ -23,6 +24,8 @@ final class Comparison {
         FAILED,
         /** Both fail, with different SQLSTATEs. */
         OTHER_ERROR,
+        /** One of the conversions that the manual lists as differences. */
+        DOCUMENTED,
         /** The node answers 0A000. */
         REFUSED,
         SAME_ERROR,
@@ -32,6 +35,19 @@ final class Comparison {
     private record Finding(Verdict verdict, Phrase statement, String cause, String text) {}
 
     private static final int MAX_REDUCED = 300;
+
+    /** Errors of PostgreSQL where a node converts without a cast. */
+    private static final Pattern WANTS_CAST = Pattern.compile(String.join(
+            "|",
+            "does not exist: (text|character varying) [<=>]+ uuid",
+            "does not exist: uuid [<=>]+ (text|character varying)",
+            "does not exist: (date [+-] bigint|bigint \\+ date|jsonb ->>? bigint)",
+            "cannot cast type bigint to boolean",
+            "syntax for type time: \"[\\d-]{10}T"));
+
+    /** A statement that assigns a time to the text column, followed by the difference. */
+    private static final Pattern TIME_AS_TEXT = Pattern.compile(
+            "SET s = .*\n'[-+\\d :.]+'; node: '([\\d-]{10}T[\\d:.]+Z?|\\d\\d:\\d\\d(:\\d\\d\\.\\d+0)?)'");
 
     private final Connection postgres;
     private final Connection node;
@@ -89,8 +105,12 @@ final class Comparison {
         Answer actual = Answer.of(node, statement.sql());
         if (!expected.failed() && !actual.failed()) {
             String difference = expected.difference(actual);
+            Verdict other =
+                    TIME_AS_TEXT.matcher(statement.sql() + '\n' + difference).find()
+                            ? Verdict.DOCUMENTED
+                            : Verdict.OTHER_RESULT;
             return new Finding(
-                    difference == null ? Verdict.SAME_RESULT : Verdict.OTHER_RESULT,
+                    difference == null ? Verdict.SAME_RESULT : other,
                     statement,
                     statement.shape(2),
                     "PostgreSQL: " + difference);
@@ -103,6 +123,8 @@ final class Comparison {
             return new Finding(Verdict.REFUSED, statement, cause, actual.toString());
         } else if (expected.failed() && actual.failed()) {
             return new Finding(Verdict.OTHER_ERROR, statement, expected.state() + actual.state(), text);
+        } else if (WANTS_CAST.matcher(expected.message()).find()) {
+            return new Finding(Verdict.DOCUMENTED, statement, cause, text);
         }
         return new Finding(actual.failed() ? Verdict.FAILED : Verdict.ACCEPTED, statement, cause, text);
     }

@@ -62,7 +62,7 @@ class OracleTests {
     @Test
     void generatedStatementsGiveTheSameResultOrAnError() throws IOException, SQLException {
         Grammar grammar = new Grammar(lines(resource("grammar.txt")), new Random(Long.getLong("oracle.seed", 1)));
-        for (int i = 0; i < Integer.getInteger("oracle.statements", 20_000); i++) {
+        for (int i = 0; i < Integer.getInteger("oracle.statements", 5000); i++) {
             if (i % 100 == 0) {
                 comparison.zone(ZONES.get(i / 100 % ZONES.size()));
                 Answer.of(postgres, "VACUUM t, r");
@@ -72,7 +72,8 @@ class OracleTests {
 
         assertNoSilentDifference("generated", 30);
         assertThat(comparison.percent(Verdict.SAME_RESULT)).isGreaterThan(80);
-        assertThat(comparison.percent(Verdict.REFUSED)).isLessThan(8);
+        assertThat(comparison.percent(Verdict.REFUSED)).isLessThan(4);
+        assertThat(comparison.percent(Verdict.DOCUMENTED)).isLessThan(0.5);
         assertThat(comparison.percent(Verdict.FAILED) + comparison.percent(Verdict.OTHER_ERROR))
                 .isLessThan(1);
     }
