@@ -230,10 +230,10 @@ class ConfigImportTests {
 
     @Test
     void jsonIsNotTakenForYaml() throws IOException {
-        succeed("import", file("a.json", "{/* c */ \"a\": 1 // d\n, \"b\": [1.10, \"x\\/\u0085😀\"]}"));
+        succeed("import", file("a.json", "{/* c */ \"a\": NaN // d\n, \"b\": [1.10, \"x\\/\u0085😀\"]}"));
 
         assertThat(rows())
-                .containsExactly("application//a=1", "application//b[0]=1.10", "application//b[1]=x/\u0085😀");
+                .containsExactly("application//a=NaN", "application//b[0]=1.10", "application//b[1]=x/\u0085😀");
         assertThat(ConfigEnvironments.config(agent, "import", file("a.json", "{\n\"a\": [1 2]}"))
                         .err())
                 .contains("line 2, is not valid JSON");
