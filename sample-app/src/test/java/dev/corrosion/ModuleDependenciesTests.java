@@ -88,7 +88,8 @@ class ModuleDependenciesTests {
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.sql.SqlNames",
                             "dev.corrosion.sql.SqlToken",
-                            "dev.corrosion.sql.SqlTokenizer")),
+                            "dev.corrosion.sql.SqlTokenizer",
+                            "dev.corrosion.store.ConnectionExtension")),
             Map.entry(
                     "dns",
                     Set.of("dev.corrosion.discovery", "dev.corrosion.discovery.autoconfigure", "dev.corrosion.spring")),
@@ -112,6 +113,8 @@ class ModuleDependenciesTests {
                             "dev.corrosion.store.FileMode",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.client",
+                            "dev.corrosion.sql.SqlToken",
+                            "dev.corrosion.sql.SqlTokenizer",
                             "dev.corrosion.sql.SqlValues",
                             "dev.corrosion.tls")),
             Map.entry(
