@@ -13,6 +13,9 @@ final class SqlFailures {
     private static final Pattern CONSTRAINT =
             Pattern.compile("(?:UNIQUE|NOT NULL|CHECK|FOREIGN KEY) constraint failed:? ?(.*)");
 
+    /** The node's triggers refuse this for keys without NOT NULL, and SQLite has one code for all errors of triggers. */
+    private static final Pattern NULL_KEY = Pattern.compile("the key column .* must not be NULL");
+
     private static final int BUSY = 5;
     private static final int LOCKED = 6;
     private static final int OUT_OF_MEMORY = 7;
@@ -37,6 +40,7 @@ final class SqlFailures {
         return switch (state) {
             case "23505" -> constraint(state, "duplicate key value violates unique constraint on ", reason);
             case "23502" -> constraint(state, "null value violates not-null constraint on ", reason);
+            case "23000" -> Failure.error(NULL_KEY.matcher(reason).matches() ? "23502" : state, reason);
             case "23514" -> constraint(state, "row violates check constraint ", reason);
             case "23503" -> constraint(state, "row violates foreign key constraint ", reason);
             case "08003" -> Failure.fatal("57P01", reason);

@@ -36,6 +36,7 @@ class SqlRulesTests {
             CREATE VIEW v AS SELECT id, n + 1 AS more, n / 2.0 AS half, upper(code) AS big, coalesce(at, 0) AS seen FROM t;
             CREATE TABLE event (id INTEGER NOT NULL PRIMARY KEY, kind INTEGER, at TIMESTAMP);
             CREATE INDEX event_at ON event (kind, at);
+            CREATE TABLE tag (name TEXT PRIMARY KEY, n INTEGER);
             """;
 
     private static TestNode node;
