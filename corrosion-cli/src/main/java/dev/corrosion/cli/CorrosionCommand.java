@@ -161,7 +161,9 @@ public final class CorrosionCommand implements Runnable {
             } else if (failure instanceof FileSystemException file && file.getReason() == null) {
                 return file.getMessage() + ": " + reason(file);
             }
-            return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+            // The client names the property of applications, which the command line does not read.
+            return Objects.requireNonNullElse(failure.getMessage(), failure.toString())
+                    .replace("or correct corrosion.agent", "or correct --agent");
         }
 
         private static String reason(FileSystemException failure) {

@@ -83,7 +83,7 @@ class CommandTests {
 
         Result agentMissing = TestAgent.runWithoutAgent("members", "--agent=http://127.0.0.1:1");
         assertThat(agentMissing.status()).isEqualTo(1);
-        assertThat(agentMissing.err()).contains("no agent answers at [http://127.0.0.1:1]");
+        assertThat(agentMissing.err()).contains("no agent answers at [http://127.0.0.1:1]", "or correct --agent");
     }
 
     @Test
