@@ -217,13 +217,37 @@ class TestIsolationTests {
                 "corrosion.cluster.host=127.0.0.1",
                 "corrosion.cluster.port=" + production.status().address().getPort(),
                 "corrosion.backup.directory=${" + FOLDER + "}/backups",
-                test == InMemory.class
-                        ? "corrosion.http.port=" + server.address().getPort()
-                        : "");
+                "corrosion.http.port=" + server.address().getPort());
         run(test, properties, context -> assertThat(
                         String.valueOf(context.getBean(BackupProperties.class).directory()))
                 .contains("corrosion-test-"));
         assertUntouched();
+    }
+
+    @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.DEFINED_PORT)
+    @TestPropertySource(properties = "spring.main.web-application-type=none")
+    static class OnDefinedPorts extends OfProject {}
+
+    @TestPropertySource(properties = "corrosion.dns.port=5353")
+    static class NamesPort extends Plain {}
+
+    static Stream<Arguments> usesThePortsOfTheApplicationOnlyOnRequest() {
+        return Stream.of(
+                Arguments.of(Plain.class, "0"),
+                Arguments.of(OnDefinedPorts.class, "8600"),
+                Arguments.of(NamesPort.class, "5353"));
+    }
+
+    /** Nothing is bound, since the module for DNS is not on the class path. */
+    @ParameterizedTest
+    @MethodSource
+    void usesThePortsOfTheApplicationOnlyOnRequest(Class<?> test, String port) throws IOException {
+        run(test, "corrosion.dns.port=8600", context -> {
+            assertThat(context.getEnvironment().getProperty("corrosion.dns.port"))
+                    .isEqualTo(port);
+            assertThat(context.getEnvironment().getProperty("corrosion.http.port"))
+                    .isNull();
+        });
     }
 
     /** Proxies stand for beans of the application, since they are not in the folder of test classes. */

@@ -56,6 +56,7 @@ final class TestIsolation {
     private final ConfigurableEnvironment environment;
     private final boolean inMemory;
     private final boolean slice;
+    private final boolean onDefinedPorts;
     private final Path directory = newDirectory();
     private final Map<String, Object> overrides = new ConcurrentHashMap<>();
     private final Set<String> ignored = new TreeSet<>();
@@ -75,6 +76,12 @@ final class TestIsolation {
         this.environment = environment;
         this.inMemory = annotations.isPresent("dev.corrosion.test.autoconfigure.AutoConfigureCorrosion");
         this.slice = override.isPresent() && !override.getBoolean("enabled");
+        MergedAnnotation<?> boot = annotations.get("org.springframework.boot.test.context.SpringBootTest");
+        this.onDefinedPorts = boot.isPresent()
+                && boot.getValue("webEnvironment")
+                        .map(Object::toString)
+                        .orElse("")
+                        .equals("DEFINED_PORT");
         MutablePropertySources sources = environment.getPropertySources();
         this.ofTest = beforeSystemProperties(environment)
                 .filter(source -> !source.getName().equals("spring.application.json"))
@@ -208,7 +215,7 @@ final class TestIsolation {
         if (isUnresolved("corrosion.security.accepted-secrets")) {
             values.put("corrosion.security.accepted-secrets", "");
         }
-        if (inMemory) {
+        if (inMemory || !onDefinedPorts) {
             for (String server : List.of("corrosion.http", "corrosion.postgres", "corrosion.dns")) {
                 values.put(server + ".host", LOOPBACK);
                 if (!Set.of("", "-1", "false").contains(value(server + ".port"))) {
