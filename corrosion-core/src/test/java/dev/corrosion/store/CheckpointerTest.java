@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +29,10 @@ class CheckpointerTest {
 
     CheckpointerTest(@TempDir Path directory) {
         wal = directory.resolve("data.db-wal");
-        test = new TestDatabase(directory.resolve("data.db"));
+        // Only the size of the WAL may end a read, however slow the writes are.
+        DatabaseOptions patient = new DatabaseOptions(
+                DatabaseOptions.DEFAULTS.synchronous(), DatabaseOptions.DEFAULTS.writeTimeout(), Duration.ofHours(1));
+        test = new TestDatabase(directory.resolve("data.db"), patient);
     }
 
     @AfterEach

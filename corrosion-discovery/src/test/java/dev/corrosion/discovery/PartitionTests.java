@@ -70,13 +70,14 @@ class PartitionTests {
             await().untilAsserted(() -> assertThat(majority.instances("orders"))
                     .extracting(ServiceInstance::getInstanceId)
                     .containsExactly("node-1", "node-2"));
+            await().untilAsserted(() -> assertThat(
+                            minority.instances("orders", instance -> !"node-0".equals(instance.getInstanceId())))
+                    .extracting(
+                            i -> ((CorrosionServiceInstance) i).getMetadata().get("standing"))
+                    .containsExactly("KEPT", "KEPT"));
             assertThat(minority.instances("orders"))
                     .extracting(ServiceInstance::getInstanceId)
                     .containsExactly("node-0");
-            assertThat(minority.instances("orders", instance -> !"node-0".equals(instance.getInstanceId())))
-                    .extracting(
-                            i -> ((CorrosionServiceInstance) i).getMetadata().get("standing"))
-                    .containsExactly("KEPT", "KEPT");
         }
     }
 

@@ -46,7 +46,8 @@ class ContextHierarchyTests {
 
         ConfigurableApplicationContext child = child("server.servlet.context-path=/shop");
         assertThat(applications.services("service || ':' || port || metadata"))
-                .containsExactly("orders:" + port(child) + "{\"contextPath\":\"/shop\"}");
+                .containsExactly("orders:" + port(child)
+                        + "{\"contextPath\":\"/shop\",\"management.context-path\":\"/shop/actuator\"}");
 
         child.getBean(ServiceRegistryEndpoint.class).setStatus("OUT_OF_SERVICE");
         assertThat(applications.services("status")).containsExactly("OUT_OF_SERVICE");

@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.UUID;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
@@ -190,7 +191,8 @@ class StreamsOverHttpTests {
         node = new TestServer(
                 directory,
                 HttpApiOptions.DEFAULT,
-                HttpServerOptions.of("127.0.0.1", 0),
+                // The client reads only after all writes, however long they take.
+                new HttpServerOptions("127.0.0.1", 0, null, false, 20, 4096, Duration.ofHours(1), Duration.ofHours(1)),
                 SubscriptionLimits.builder().changes(10).build());
         try (Socket socket = new Socket()) {
             socket.setReceiveBufferSize(4096);
