@@ -117,8 +117,9 @@ class AgentHeapTests {
                         .body())
                 .contains(ADVICE);
         assertThat(postgres(tokens)).contains("53200");
-        assertThat(postgres("SELECT 1" + (", repeat('" + "x".repeat(1000) + "', 8000)").repeat(40)))
+        assertThat(postgres("SELECT 1" + (", repeat('" + "x".repeat(1000) + "', 2000)").repeat(160)))
                 .contains("53200");
+        assertThat(postgres("SELECT repeat('x', 8000000)")).contains("54000", ADVICE);
     }
 
     @Test
