@@ -1,9 +1,12 @@
 package dev.corrosion.query;
 
 import dev.corrosion.query.grammar.SQLiteParser.Function_callContext;
+import dev.corrosion.query.grammar.SQLiteParser.Order_by_stmtContext;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.antlr.v4.runtime.tree.ParseTree;
 
 /** Detects aggregate functions. */
@@ -13,6 +16,33 @@ final class Aggregates {
 
     static boolean is(Function_callContext call, DatabaseSchema catalog) {
         return catalog.isAggregate(Expressions.functionName(call), call.expr().size());
+    }
+
+    /**
+     * Returns whether a call has the form {@code json_group_array(json_array(...) ORDER BY json_array(...))} with the same
+     * expression twice. Elements that sort as equal are then the same text, so the order of reading has no effect.
+     */
+    static boolean isSortedJsonList(Function_callContext call) {
+        Order_by_stmtContext order = call.order_by_stmt();
+        if (order == null
+                || order.ordering_term().size() != 1
+                || call.expr().size() != 1
+                || !Expressions.functionName(call).equals("json_group_array")) {
+            return false;
+        }
+        List<String> element = tokens(call.expr(0)).toList();
+        return Expressions.unwrap(call.expr(0)).getChild(0) instanceof Function_callContext array
+                && Expressions.functionName(array).equals("json_array")
+                && element.equals(tokens(order.ordering_term(0)).toList())
+                && element.stream().noneMatch(token -> token.equalsIgnoreCase("COLLATE") || token.equals("?"));
+    }
+
+    private static Stream<String> tokens(ParseTree part) {
+        return part.getChildCount() == 0
+                ? Stream.of(part.getText())
+                : IntStream.range(0, part.getChildCount())
+                        .mapToObj(part::getChild)
+                        .flatMap(Aggregates::tokens);
     }
 
     static boolean isIn(ParseTree part, DatabaseSchema catalog) {

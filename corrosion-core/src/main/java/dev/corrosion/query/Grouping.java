@@ -77,8 +77,10 @@ final class Grouping {
         if (parts.core().having != null) {
             require(parts.core().having);
         }
-        for (Ordering_termContext term : ParsedSelect.all(parts.statement(), Ordering_termContext.class)) {
-            require(term.expr());
+        if (parts.statement().order_by_stmt() != null) {
+            for (Ordering_termContext term : parts.statement().order_by_stmt().ordering_term()) {
+                require(term.expr());
+            }
         }
     }
 
@@ -161,7 +163,7 @@ final class Grouping {
     private void requireOrderless(Function_callContext call) throws SQLException {
         String name = Expressions.functionName(call);
         boolean distinct = call.distinct() != null;
-        if (ANY_ARGUMENT.contains(name) && (!distinct || name.equals("count"))) {
+        if ((ANY_ARGUMENT.contains(name) && (!distinct || name.equals("count"))) || Aggregates.isSortedJsonList(call)) {
             return;
         }
         if (ONE_OF_THE_VALUES.contains(name)

@@ -111,7 +111,7 @@ record SelectParts(
             throw new NotFollowed("it has a subquery");
         }
         for (Function_callContext call : ParsedSelect.all(statement, Function_callContext.class)) {
-            if (call.order_by_stmt() != null) {
+            if (call.order_by_stmt() != null && !Aggregates.isSortedJsonList(call)) {
                 throw new NotFollowed("it has an aggregate with an order");
             }
         }

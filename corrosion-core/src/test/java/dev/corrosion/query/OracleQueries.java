@@ -239,7 +239,7 @@ public final class OracleQueries {
                         .map(column -> source.alias() + "." + column.name()))
                 .collect(Collectors.collectingAndThen(
                         Collectors.toList(), all -> all.isEmpty() ? "x.k0" : all.get(random.nextInt(all.size()))));
-        return switch (random.nextInt(9)) {
+        return switch (random.nextInt(10)) {
             case 0, 1 -> "count(*)";
             case 2 -> "count(" + column() + ")";
             case 3 -> "count(DISTINCT " + column() + ")";
@@ -247,6 +247,7 @@ public final class OracleQueries {
             case 5 -> "min(" + plain + ")";
             case 6 -> "max(" + plain + ")";
             case 7 -> "sum(length(" + column() + ")) FILTER (WHERE " + condition() + ")";
+            case 8 -> "json_group_array(# ORDER BY #)".replace("#", "json_array(quote(" + column() + "))");
             default -> pick("group_concat", "min", "count") + "(" + expression(1) + ")";
         };
     }

@@ -61,6 +61,11 @@ class QueryEngineTest {
                 "3 | SELECT service, count(*) FROM services GROUP BY service HAVING count(*) > 1 ORDER BY 2",
                 "3 | SELECT n.name AS x, count(s.id), max(s.port) FROM nodes n LEFT JOIN services s ON s.node = n.id"
                         + " GROUP BY x",
+                "3 | SELECT service, json_group_array(json_array(id, port) ORDER BY json_array(id, port)) FROM services GROUP BY 1",
+                "4 | SELECT service, json_group_array(json_array(id, port) ORDER BY json_array(port)) FROM services GROUP BY 1",
+                "4 | SELECT service, json_group_array(json_array(id) -> 0 ORDER BY json_array(id) -> 0) FROM services GROUP BY 1",
+                "4 | SELECT service, json_group_array(json_array(id COLLATE NOCASE) ORDER BY json_array(id COLLATE NOCASE))"
+                        + " FROM services GROUP BY 1",
                 "4 | SELECT count(*) FROM services",
                 "4 | SELECT service, port FROM services GROUP BY service",
                 "4 | SELECT service, group_concat(id) FROM services GROUP BY service",
