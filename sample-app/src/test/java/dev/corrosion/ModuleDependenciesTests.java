@@ -92,7 +92,11 @@ class ModuleDependenciesTests {
                             "dev.corrosion.store.ConnectionExtension")),
             Map.entry(
                     "dns",
-                    Set.of("dev.corrosion.discovery", "dev.corrosion.discovery.autoconfigure", "dev.corrosion.spring")),
+                    Set.of(
+                            "dev.corrosion.discovery",
+                            "dev.corrosion.discovery.autoconfigure",
+                            "dev.corrosion.discovery.internal.SnapshotMap",
+                            "dev.corrosion.spring")),
             Map.entry(
                     "agent",
                     Set.of(

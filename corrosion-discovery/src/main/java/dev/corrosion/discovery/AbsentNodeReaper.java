@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.discovery.internal.NodeAvailability;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

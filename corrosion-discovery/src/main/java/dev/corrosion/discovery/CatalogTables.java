@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.discovery.internal.NodeAvailability;
 import dev.corrosion.spring.CorrosionSchema;
 import java.util.Locale;
 
@@ -31,9 +32,6 @@ public final class CatalogTables {
 
     /** SQL condition for rows whose status allows calls, at least as a last resort. */
     static final String SERVING = "(status = 'UP' OR status = 'DOWN' AND status_detail GLOB '" + UNHEALTHY + "*')";
-
-    /** Nodes that went down within this many milliseconds of each other count as lost together. */
-    static final long LOST_TOGETHER_MILLIS = 60_000;
 
     private static final String TABLES = """
             CREATE TABLE machines (
@@ -133,7 +131,7 @@ public final class CatalogTables {
                 FROM (SELECT *, max(standing) FILTER (WHERE callable AND standing <> 'OUT')
                         OVER (PARTITION BY namespace, service COLLATE BINARY) AS best FROM service_instances)
                 WHERE callable AND standing = best;
-            """, LOST_TOGETHER_MILLIS, SERVING);
+            """, NodeAvailability.LOST_TOGETHER_MILLIS, SERVING);
 
     /** Schema to contribute to the node. All NOT NULL columns have a default, as replicated tables require. */
     public static final CorrosionSchema SCHEMA = new CorrosionSchema("corrosion-discovery", TABLES + VIEWS);

@@ -2,15 +2,17 @@ package dev.corrosion.discovery;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Row;
+import dev.corrosion.discovery.internal.CatalogRow;
+import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.spring.LiveStreams;
-import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
@@ -39,27 +41,20 @@ public final class CorrosionDiscovery implements AutoCloseable {
     /** Maximum number of listeners added by {@link #addListener}; each uses one thread. */
     public static final int MAX_LISTENERS = 256;
 
-    /** Longer than the first node of a cluster looks for others by default. */
-    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(10);
-
-    private static final Duration LOAD_POLL = Duration.ofMillis(20);
-
     private static final Logger log = LoggerFactory.getLogger(CorrosionDiscovery.class);
 
     private final Corrosion corrosion;
     private final LiveStreams liveStreams;
     private final DiscoveryOptions options;
-    private final CatalogFeed feed;
+    private final LiveCatalog source;
+    private final boolean ownsSource;
+    private final ServiceCatalogUpdater updater;
     private final Sinks.Many<ServiceCatalog> catalogs = Sinks.many().replay().latest();
     private final List<Consumer<ServiceChangedEvent>> immediateListeners = new CopyOnWriteArrayList<>();
     private final InstanceListeners listeners = new InstanceListeners(MAX_LISTENERS);
     private final Disposable subscription;
     private volatile ServiceCatalog catalog = ServiceCatalog.EMPTY;
     private volatile boolean loaded;
-    private volatile @Nullable Throwable failure;
-
-    /** Whether the current failure has been logged as a warning. */
-    private volatile boolean warned;
 
     /** Creates the catalogue with {@link DiscoveryOptions#DEFAULT}. */
     public CorrosionDiscovery(Corrosion corrosion, LiveStreams liveStreams) {
@@ -68,18 +63,28 @@ public final class CorrosionDiscovery implements AutoCloseable {
 
     /** Reads the catalogue and starts to follow its changes. Does not take ownership of {@code corrosion}. */
     public CorrosionDiscovery(Corrosion corrosion, LiveStreams liveStreams, DiscoveryOptions options) {
+        this(corrosion, liveStreams, options, LiveCatalog.ofNamespace(corrosion, options.namespace()), true);
+    }
+
+    /** For the auto-configuration, whose beans share one catalogue; not part of the API. */
+    public CorrosionDiscovery(
+            Corrosion corrosion, LiveStreams liveStreams, DiscoveryOptions options, LiveCatalog source) {
+        this(corrosion, liveStreams, options, source, false);
+    }
+
+    private CorrosionDiscovery(
+            Corrosion corrosion,
+            LiveStreams liveStreams,
+            DiscoveryOptions options,
+            LiveCatalog source,
+            boolean ownsSource) {
         this.corrosion = corrosion;
         this.liveStreams = liveStreams;
         this.options = options;
-        this.feed = new CatalogFeed(corrosion, options);
-        Flux<ServiceCatalog> updates = feed.follow(() -> catalog, this::onFailure);
-        if (corrosion.unavailable().isEmpty()) {
-            update(feed.read());
-        } else {
-            updates = updates.delaySubscription(Flux.interval(LOAD_POLL, Schedulers.boundedElastic())
-                    .filter(tick -> corrosion.unavailable().isEmpty()));
-        }
-        this.subscription = updates.subscribe(this::update);
+        this.source = source;
+        this.ownsSource = ownsSource;
+        this.updater = new ServiceCatalogUpdater(options);
+        this.subscription = source.listen(now -> update(updater.update(now)));
     }
 
     /** Returns whether the snapshot exists, so that lookups answer at once. It stays true. */
@@ -89,31 +94,17 @@ public final class CorrosionDiscovery implements AutoCloseable {
 
     /** Completes when the snapshot exists. Signals a {@link CorrosionException} with the reason if that takes more than 10 s. */
     public Mono<Void> whenLoaded() {
-        return loaded
-                ? Mono.empty()
-                : snapshots(Schedulers.boundedElastic())
-                        .next()
-                        .timeout(LOAD_TIMEOUT, Mono.empty())
-                        .switchIfEmpty(Mono.error(this::notLoaded))
-                        .then();
+        return loaded ? Mono.empty() : source.whenLoaded();
     }
 
     private ServiceCatalog awaitCatalog() {
         if (!loaded) {
             if (Schedulers.isInNonBlockingThread()) {
-                throw notLoaded();
+                throw source.notLoaded();
             }
             whenLoaded().block();
         }
         return catalog;
-    }
-
-    private CorrosionException notLoaded() {
-        return new CorrosionException(
-                "The service catalogue is unavailable, because "
-                        + corrosion.unavailable().orElse("it has not been read yet")
-                        + ". With corrosion.readiness.wait-for=synced, the application waits for it before it accepts traffic",
-                failure);
     }
 
     /** Returns the names of all services with callable instances, sorted. */
@@ -144,7 +135,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
      */
     public List<CorrosionServiceInstance> instances(InstanceQuery query) {
         awaitCatalog();
-        return feed.instances(corrosion.query(query.statement(options.namespace())));
+        return parse(corrosion.query(query.statement(options.namespace())));
     }
 
     /**
@@ -173,7 +164,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
                 .delaySubscription(catalogs.asFlux())
                 .onBackpressureLatest()
                 .publishOn(Schedulers.boundedElastic(), 1)
-                .map(feed::instances)
+                .map(CorrosionDiscovery::parse)
                 .distinctUntilChanged());
     }
 
@@ -195,7 +186,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
      * subscriber skips to the latest state.
      */
     public Flux<Map<String, CatalogService>> catalogs() {
-        return snapshots(Schedulers.boundedElastic()).map(now -> Collections.unmodifiableMap(now.servicesByKey()));
+        return snapshots(Schedulers.boundedElastic()).map(ServiceCatalog::services);
     }
 
     /**
@@ -241,18 +232,18 @@ public final class CorrosionDiscovery implements AutoCloseable {
 
     /** Throws an exception with the cause if the snapshot is not being updated. */
     void probe() {
-        if (!loaded) {
-            throw notLoaded();
-        }
-        Throwable cause = failure;
-        if (cause != null) {
-            throw new CorrosionException("The service catalogue is not being updated: " + cause.getMessage(), cause);
+        CorrosionException problem = source.problem();
+        if (problem != null) {
+            throw problem;
         }
     }
 
     @Override
     public void close() {
         subscription.dispose();
+        if (ownsSource) {
+            source.close();
+        }
         catalogs.tryEmitComplete();
         listeners.close();
     }
@@ -283,28 +274,24 @@ public final class CorrosionDiscovery implements AutoCloseable {
                 .filter(step -> !step.changes().isEmpty());
     }
 
-    private void onFailure(Throwable cause) {
-        if (cause instanceof RowChanges.NodeStoppedException) {
-            log.debug("The service catalogue is not updated until the node is started again");
-        } else if (warned) {
-            log.debug("Retry of the service catalogue's subscriptions failed", cause);
-        } else {
-            log.warn(
-                    "Failed to follow changes of the service catalogue; lookups use the last snapshot until a retry"
-                            + " succeeds",
-                    cause);
-            warned = true;
+    /** Maps the result of an {@link InstanceQuery} to instances, in the order of the rows. */
+    private static List<CorrosionServiceInstance> parse(List<Row> rows) {
+        try {
+            return rows.stream()
+                    .map(row -> ServiceRow.parse(
+                            row, Standing.valueOf(CatalogRow.text(row, "standing")), new InvalidRowLogger()))
+                    .filter(Objects::nonNull)
+                    .toList();
+        } catch (NoSuchElementException e) {
+            throw new CorrosionException(
+                    "An instance query must select all columns of healthy_instances or service_instances: "
+                            + e.getMessage(),
+                    e);
         }
-        failure = cause;
     }
 
-    @SuppressWarnings("ReferenceEquality") // the feed emits the same object if nothing changed
+    @SuppressWarnings("ReferenceEquality") // the updater returns the same object if nothing changed
     private void update(ServiceCatalog now) {
-        failure = null;
-        if (warned) {
-            log.info("The service catalogue is being updated again");
-            warned = false;
-        }
         ServiceCatalog before = catalog;
         if (now != before || !loaded) {
             catalog = now;

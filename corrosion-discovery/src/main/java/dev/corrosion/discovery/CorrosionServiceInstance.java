@@ -22,7 +22,9 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
     private final List<String> tags;
     private final String status;
     private final Standing standing;
-    private final URI uri;
+
+    /** Null until it is asked for: most instances are never called from here, and it would double their size. */
+    private volatile @Nullable URI uri;
 
     /**
      * Creates an instance with standing {@link Standing#UP}.
@@ -61,7 +63,11 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
         this.tags = List.copyOf(tags);
         this.status = status;
         this.standing = standing;
-        this.uri = URI.create(this.scheme + "://" + getHost() + ":" + port);
+        createUri(); // throws if there is none
+    }
+
+    private URI createUri() {
+        return URI.create(scheme + "://" + getHost() + ":" + getPort());
     }
 
     /** Returns this instance with another standing. */
@@ -129,7 +135,12 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
 
     @Override
     public URI getUri() {
-        return uri;
+        URI known = uri;
+        if (known == null) {
+            known = createUri();
+            uri = known;
+        }
+        return known;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.discovery.internal.SnapshotMap;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,19 +9,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
-/**
- * Immutable snapshot of the services of a namespace. Unchanged parts are shared with the previous snapshot.
- *
- * @param servicesByKey services by {@linkplain ServiceName#normalize normalized name}
- * @param servicesByName services by registered name, where that differs from the normalized name
- * @param serviceNames sorted names of the services that have callable instances
- */
-record ServiceCatalog(
-        Map<String, ServiceEntry> servicesByKey, Map<String, ServiceEntry> servicesByName, List<String> serviceNames) {
+/** Immutable snapshot of the services of a namespace, for discovery clients. Unchanged parts are shared with the previous one. */
+final class ServiceCatalog {
 
-    static final ServiceCatalog EMPTY = new ServiceCatalog(Map.of(), Map.of(), List.of());
+    static final ServiceCatalog EMPTY = new ServiceCatalog(SnapshotMap.empty(), SnapshotMap.empty(), List.of());
+
+    private final SnapshotMap<ServiceEntry> servicesByKey;
+
+    /** Services by registered name, where that differs from the normalized name. */
+    private final SnapshotMap<ServiceEntry> servicesByName;
+
+    /** Null until it is asked for. */
+    private volatile @Nullable List<String> serviceNames;
+
+    private ServiceCatalog(
+            SnapshotMap<ServiceEntry> servicesByKey,
+            SnapshotMap<ServiceEntry> servicesByName,
+            @Nullable List<String> serviceNames) {
+        this.servicesByKey = servicesByKey;
+        this.servicesByName = servicesByName;
+        this.serviceNames = serviceNames;
+    }
 
     /**
      * A service and its instances.
@@ -47,31 +59,39 @@ record ServiceCatalog(
      */
     record InstanceEntry(CorrosionServiceInstance instance, boolean callable) {}
 
-    /** Returns a copy with the given services replaced. An entry without instances removes its service. */
-    ServiceCatalog withServices(Map<String, ServiceEntry> changed) {
-        if (changed.isEmpty()) {
-            return this;
+    /** Returns a copy with one service replaced. An entry without instances removes its service. */
+    ServiceCatalog withService(String key, ServiceEntry entry) {
+        ServiceEntry before = servicesByKey.getOrDefault(key, ServiceEntry.NONE);
+        boolean exists = !entry.instances().isEmpty();
+        SnapshotMap<ServiceEntry> byName =
+                before.instances().isEmpty() ? servicesByName : servicesByName.with(before.name(), null);
+        boolean sameNames = before.selected().isEmpty()
+                ? entry.selected().isEmpty()
+                : !entry.selected().isEmpty() && before.name().equals(entry.name());
+        return new ServiceCatalog(
+                servicesByKey.with(key, exists ? entry : null),
+                exists && !key.equals(entry.name()) ? byName.with(entry.name(), entry) : byName,
+                sameNames ? serviceNames : null);
+    }
+
+    /** Returns the services by {@linkplain ServiceName#normalize normalized name}. */
+    @SuppressWarnings("unchecked") // the map is immutable
+    Map<String, CatalogService> services() {
+        return (Map<String, CatalogService>) (Map<String, ? extends CatalogService>) servicesByKey;
+    }
+
+    /** Returns the sorted names of the services that have callable instances. */
+    List<String> serviceNames() {
+        List<String> names = serviceNames;
+        if (names == null) {
+            names = servicesByKey.values().stream()
+                    .filter(entry -> !entry.selected().isEmpty())
+                    .map(ServiceEntry::name)
+                    .sorted()
+                    .toList();
+            serviceNames = names;
         }
-        Map<String, ServiceEntry> next = new HashMap<>(servicesByKey);
-        changed.forEach((key, entry) -> {
-            if (entry.instances().isEmpty()) {
-                next.remove(key);
-            } else {
-                next.put(key, entry);
-            }
-        });
-        Map<String, ServiceEntry> byName = new HashMap<>();
-        next.forEach((key, entry) -> {
-            if (!key.equals(entry.name())) {
-                byName.put(entry.name(), entry);
-            }
-        });
-        List<String> names = next.values().stream()
-                .filter(entry -> !entry.selected().isEmpty())
-                .map(ServiceEntry::name)
-                .sorted()
-                .toList();
-        return new ServiceCatalog(next, byName, names.equals(serviceNames) ? serviceNames : names);
+        return names;
     }
 
     /** Returns a service by any spelling of its name. Does not allocate if the name is spelled as registered. */
@@ -93,9 +113,7 @@ record ServiceCatalog(
 
     /** Returns one event for each service whose callable instances differ from an earlier snapshot, sorted by name. */
     List<ServiceChangedEvent> changesSince(ServiceCatalog earlier) {
-        Set<String> keys = new HashSet<>(servicesByKey.keySet());
-        keys.addAll(earlier.servicesByKey.keySet());
-        return keys.stream()
+        return SnapshotMap.changedKeys(earlier.servicesByKey, servicesByKey).stream()
                 .map(key -> change(
                         earlier.servicesByKey.getOrDefault(key, ServiceEntry.NONE),
                         servicesByKey.getOrDefault(key, ServiceEntry.NONE)))

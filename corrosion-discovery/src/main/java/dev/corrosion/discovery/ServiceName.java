@@ -11,12 +11,7 @@ import java.util.regex.Pattern;
  */
 public final class ServiceName {
 
-    /**
-     * One label, or several of which the last starts with a letter: otherwise {@link java.net.URI} would parse it as an
-     * invalid IP address.
-     */
-    private static final Pattern HOST = Pattern.compile("[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?"
-            + "|(?:[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?\\.)+[A-Za-z](?:[A-Za-z0-9-]*[A-Za-z0-9])?");
+    private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?");
 
     private static final int ASCII = 128;
 
@@ -32,7 +27,7 @@ public final class ServiceName {
      *     applications with the same mistake would be registered as one service
      */
     public static String host(String name) {
-        if (HOST.matcher(name).matches()) {
+        if (isHost(name)) {
             return name;
         }
         if (name.contains("${")) {
@@ -41,7 +36,7 @@ public final class ServiceName {
         }
         String hyphenated = replaceSeparators(Normalizer.normalize(name, Normalizer.Form.NFKC));
         String host = hyphenated.chars().allMatch(c -> c < ASCII) ? hyphenated : IDN.toASCII(hyphenated);
-        if (!HOST.matcher(host).matches()) {
+        if (!isHost(host)) {
             throw new IllegalArgumentException("Service name '" + name + "' cannot be converted to a valid host name;"
                     + " use letters, digits and hyphens, such as order-service");
         }
@@ -68,6 +63,20 @@ public final class ServiceName {
         } catch (IllegalArgumentException e) {
             return name;
         }
+    }
+
+    /**
+     * Accepts one label, or several of which the last starts with a letter: otherwise {@link java.net.URI} would parse it as an
+     * invalid IP address. A regular expression would overflow the stack with thousands of labels.
+     */
+    private static boolean isHost(String name) {
+        String[] labels = name.split("\\.", -1);
+        for (String label : labels) {
+            if (!LABEL.matcher(label).matches()) {
+                return false;
+            }
+        }
+        return labels.length == 1 || Character.isLetter(labels[labels.length - 1].charAt(0));
     }
 
     private static String replaceSeparators(String name) {

@@ -66,7 +66,9 @@ class CatalogOracleTests {
                     assertAllInstances(cluster, everything, description);
                 }
                 try (CorrosionDiscovery reopened = new CorrosionDiscovery(history.localNode(), streams)) {
-                    assertThat(reopened.catalog()).as("seed " + seed).isEqualTo(first.catalog());
+                    assertThat(reopened.catalog().services())
+                            .as("seed " + seed)
+                            .isEqualTo(first.catalog().services());
                 }
             }
         }

@@ -28,6 +28,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,12 +46,15 @@ import reactor.core.publisher.Sinks;
  */
 public final class FakeCluster implements AutoCloseable {
 
+    /** The author of all writes. */
+    static final ActorId WRITER = new ActorId(new UUID(0, 0));
+
     private final Connection connection;
     private final Map<ActorId, Member> members = new LinkedHashMap<>();
     private final Map<ActorId, String> hosts = new ConcurrentHashMap<>();
     private final Sinks.Many<Long> changed = Sinks.many().replay().latestOrDefault(0L);
     private volatile Path database = Path.of("none");
-    private long version;
+    private volatile long version;
     private Instant time = Instant.EPOCH;
     private boolean deferred;
     private volatile boolean stopped;
@@ -150,7 +154,7 @@ public final class FakeCluster implements AutoCloseable {
         }
         version++;
         notifySubscribers();
-        return new WriteResult(new ActorId(new UUID(0, 0)), version, affected);
+        return new WriteResult(WRITER, version, affected);
     }
 
     public synchronized List<Row> query(Statement statement) {
@@ -183,8 +187,13 @@ public final class FakeCluster implements AutoCloseable {
 
     private PreparedStatement prepare(Statement statement) throws SQLException {
         PreparedStatement prepared = connection.prepareStatement(statement.sql());
-        for (int i = 0; i < statement.parameters().size(); i++) {
-            prepared.setObject(i + 1, statement.parameters().get(i));
+        // SQLite numbers named parameters in the order of their first use.
+        List<@Nullable Object> values = new ArrayList<>(statement.parameters());
+        statement.named().keySet().stream()
+                .sorted(Comparator.comparingInt(name -> statement.sql().indexOf(":" + name)))
+                .forEach(name -> values.add(statement.named().get(name)));
+        for (int i = 0; i < values.size(); i++) {
+            prepared.setObject(i + 1, values.get(i));
         }
         return prepared;
     }
@@ -250,7 +259,7 @@ public final class FakeCluster implements AutoCloseable {
         @Override
         public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
             return Flux.defer(() -> {
-                FakeSubscription subscription = new FakeSubscription();
+                FakeSubscription subscription = new FakeSubscription(() -> version);
                 return stopped
                         ? Flux.error(new CorrosionException("The node is closed"))
                         : live(statement)

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +18,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class FakeSubscription {
 
+    private final LongSupplier version;
     private final Map<List<@Nullable Object>, Long> rowIds = new HashMap<>();
     private @Nullable Map<List<@Nullable Object>, Row> before;
     private long changeId;
+
+    /** @param version returns that of the last write */
+    FakeSubscription(LongSupplier version) {
+        this.version = version;
+    }
 
     List<SubscriptionEvent> events(List<Row> result) {
         Map<List<@Nullable Object>, Row> now = new LinkedHashMap<>();
@@ -57,7 +64,8 @@ final class FakeSubscription {
         for (int i = 0; i < changes.size(); i++) {
             RowChange c = changes.get(i);
             boolean last = i == changes.size() - 1;
-            events.add(new RowChange(c.type(), c.rowId(), c.row(), c.old(), ++changeId, null, 0, last));
+            events.add(new RowChange(
+                    c.type(), c.rowId(), c.row(), c.old(), ++changeId, FakeCluster.WRITER, version.getAsLong(), last));
         }
         return events;
     }

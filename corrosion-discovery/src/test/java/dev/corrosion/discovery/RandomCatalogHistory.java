@@ -7,9 +7,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 
 /** Applies random changes to the discovery tables and to membership. */
-final class RandomCatalogHistory {
+public final class RandomCatalogHistory {
 
     static final List<String> SERVICES = List.of("mail", "orders", "stock");
 
@@ -18,11 +19,20 @@ final class RandomCatalogHistory {
     private static final int MAX_TOGETHER = 5;
 
     private final FakeCluster cluster;
+    private final List<String> services;
+    private final Consumer<Statement> copy;
     private final Random random;
     private final List<Corrosion> nodes = new ArrayList<>();
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
     RandomCatalogHistory(FakeCluster cluster, long seed) {
+        this(cluster, seed, SERVICES, statement -> {});
+    }
+
+    /** @param copy gets each statement that changes a table of discovery */
+    public RandomCatalogHistory(FakeCluster cluster, long seed, List<String> services, Consumer<Statement> copy) {
+        this.services = services;
+        this.copy = copy;
         this.cluster = cluster;
         this.random = new Random(seed);
         for (int number = 1; number <= NODES; number++) {
@@ -34,12 +44,12 @@ final class RandomCatalogHistory {
     }
 
     /** Returns the node whose catalogue is tested. */
-    Corrosion localNode() {
+    public Corrosion localNode() {
         return nodes.get(0);
     }
 
     /** Applies random changes and returns their description. */
-    String step() {
+    public String step() {
         now = now.plusMillis(anyOf(0, 0, 1, 20_000, 30_000, 59_999, 60_000, 60_001));
         cluster.setTime(now);
         StringBuilder description = new StringBuilder();
@@ -53,20 +63,29 @@ final class RandomCatalogHistory {
     }
 
     private String change() {
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(11)) {
             case 0, 1 -> changeMember();
             case 2 -> takeNodesDown();
             case 3 -> changeCheck();
             case 4, 5 ->
                 write(
                         "UPDATE services SET status = ?, status_detail = ? WHERE instance_id = ?",
-                        anyOf("UP", "UP", "DOWN", "DOWN", "DOWN", "up"),
-                        anyOf("", "unhealthy: db DOWN", "unhealthy: ", "Unhealthy: db"),
+                        anyOf("UP", "UP", "DOWN", "DOWN", "DOWN", "up", "OUT_OF_SERVICE"),
+                        anyOf("", "unhealthy: db DOWN", "unhealthy: ", "Unhealthy: db", "node maintenance"),
                         instanceId());
             case 6 ->
                 random.nextInt(3) == 0
                         ? write("DELETE FROM services WHERE instance_id = ?", instanceId())
                         : write("UPDATE services SET updated_at = updated_at + 1 WHERE instance_id = ?", instanceId());
+            case 7 ->
+                write(
+                        "UPDATE services SET tags = ?, metadata = ?, weight = ? WHERE instance_id = ?",
+                        anyOf("[]", "[\"x\"]", "[\"y\", \"x\"]", "{"),
+                        anyOf("{}", "{\"a\":\"c\"}"),
+                        anyOf(1, 5),
+                        instanceId());
+            case 8 -> changeMachine();
+            case 9 -> changeCheck();
             default -> register();
         };
     }
@@ -89,17 +108,30 @@ final class RandomCatalogHistory {
         return "nodes down up to " + until;
     }
 
+    private String changeMachine() {
+        String node = nodes.get(random.nextInt(NODES)).actorId().toString();
+        return random.nextInt(4) == 0
+                ? write("DELETE FROM machines WHERE node_id = ?", node)
+                : write(
+                        "INSERT INTO machines (node_id, name, zone) VALUES (?, ?, ?)"
+                                + " ON CONFLICT DO UPDATE SET name = excluded.name, zone = excluded.zone",
+                        node,
+                        anyOf("", "alpha", "beta"),
+                        anyOf("", "north"));
+    }
+
     private String changeCheck() {
         String instance = instanceId();
         String name = anyOf("tcp", "disk");
         return random.nextInt(3) == 0
                 ? write("DELETE FROM checks WHERE instance_id = ? AND check_id = ?", instance, name)
                 : write(
-                        "INSERT INTO checks (instance_id, check_id, status) VALUES (?, ?, ?)"
-                                + " ON CONFLICT DO UPDATE SET status = excluded.status",
+                        "INSERT INTO checks (instance_id, check_id, status, output) VALUES (?, ?, ?, ?)"
+                                + " ON CONFLICT DO UPDATE SET status = excluded.status, output = excluded.output",
                         instance,
                         name,
-                        anyOf("PASSING", "PASSING", "WARNING", "CRITICAL"));
+                        anyOf("PASSING", "PASSING", "WARNING", "CRITICAL"),
+                        anyOf("", "refused", "\"Zürich\"\n", new byte[] {65}));
     }
 
     private String register() {
@@ -113,7 +145,7 @@ final class RandomCatalogHistory {
                         + " status = excluded.status, source = excluded.source",
                 instanceId(),
                 anyOf("default", "default", "second"),
-                anyOf(SERVICES.toArray(String[]::new)),
+                anyOf(services.toArray(String[]::new)),
                 occasionally() ? "unknown-node" : node.actorId().toString(),
                 occasionally() ? anyOf(started + 1, started - 1, "soon", started - 0.5) : started,
                 occasionally()
@@ -129,6 +161,7 @@ final class RandomCatalogHistory {
 
     private String write(String sql, Object... parameters) {
         cluster.write(Statement.of(sql, parameters));
+        copy.accept(Statement.of(sql, parameters));
         return sql.substring(0, Math.min(sql.length(), 30)) + " " + List.of(parameters);
     }
 

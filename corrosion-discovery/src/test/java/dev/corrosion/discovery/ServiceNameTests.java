@@ -44,6 +44,12 @@ class ServiceNameTests {
         assertThat(ServiceName.host(name)).isEqualTo(name);
     }
 
+    /** Every node normalizes the names in the table, whoever wrote them. */
+    @Test
+    void normalizesNamesWithThousandsOfLabels() {
+        assertThat(ServiceName.normalize("a.".repeat(50_000) + "b")).isEqualTo("a-".repeat(50_000) + "b");
+    }
+
     @Test
     void treatsDecomposedAndComposedCharactersAsEqual() {
         assertThat(ServiceName.host("Zu\u0308rich")).isEqualTo(ServiceName.host("Zürich"));

@@ -3,6 +3,7 @@ package dev.corrosion.http;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -40,6 +41,16 @@ public interface ApiExtension {
      */
     default Mono<ApiResponse> answerLater(Call call) {
         return Mono.just(answer(call));
+    }
+
+    /**
+     * Handles a request like {@link #answerLater}, if that takes microseconds, as with a kept response. Called first, on a thread
+     * of the server, which must not block.
+     *
+     * @return null if the request needs a worker thread, as by default
+     */
+    default @Nullable Mono<ApiResponse> answerWithoutBlocking(Call call) {
+        return null;
     }
 
     /**

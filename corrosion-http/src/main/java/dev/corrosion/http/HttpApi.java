@@ -222,8 +222,14 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
     private Mono<ApiResponse> extended(ApiExtension extension, ApiRequest request, Caller caller) {
         Gate.Place permit = extensionRequests.enter();
         return request.body(limits.bodyBytes())
-                .flatMap(body -> extensionWorkers.call(() -> extension.answerLater(new ApiExtension.Call(
-                        request.method(), request.path(), request.query(), request.parameters(), body, caller))))
+                .flatMap(body -> {
+                    ApiExtension.Call call = new ApiExtension.Call(
+                            request.method(), request.path(), request.query(), request.parameters(), body, caller);
+                    Mono<ApiResponse> answer = extension.answerWithoutBlocking(call);
+                    return answer == null
+                            ? extensionWorkers.call(() -> extension.answerLater(call))
+                            : Mono.just(answer);
+                })
                 .doFinally(signal -> permit.close())
                 .flatMap(answer -> answer)
                 .onErrorMap(

@@ -3,6 +3,7 @@ package dev.corrosion.discovery.autoconfigure;
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.consul.ConsulAgentApi;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
+import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -10,6 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 
 /**
  * Auto-configuration of the Consul agent API, by which processes that are not nodes register services. Requires the
@@ -20,6 +22,7 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnLocalNode
 @ConditionalOnClass(ApiExtension.class)
 @ConditionalOnBooleanProperty(name = "corrosion.discovery.agent.enabled", matchIfMissing = true)
+@Import(LiveCatalogConfiguration.class)
 public final class CorrosionAgentAutoConfiguration {
 
     @Bean
@@ -31,8 +34,11 @@ public final class CorrosionAgentAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     ConsulAgentApi corrosionConsulAgentApi(
-            Corrosion corrosion, ForeignRegistry registry, CorrosionDiscoveryProperties properties) {
+            Corrosion corrosion,
+            ForeignRegistry registry,
+            CorrosionDiscoveryProperties properties,
+            LiveCatalog catalog) {
         return new ConsulAgentApi(
-                corrosion, registry, properties.namespace(), properties.agent().datacenter());
+                corrosion, registry, properties.namespace(), properties.agent().datacenter(), catalog);
     }
 }

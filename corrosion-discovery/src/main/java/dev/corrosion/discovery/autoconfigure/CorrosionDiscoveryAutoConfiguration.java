@@ -3,6 +3,7 @@ package dev.corrosion.discovery.autoconfigure;
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.DiscoveryEventPublisher;
+import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.spring.LiveStreams;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -24,14 +25,18 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration(after = CorrosionCatalogAutoConfiguration.class)
 @ConditionalOnCorrosionDiscoveryEnabled
 @EnableConfigurationProperties(CorrosionDiscoveryProperties.class)
-@Import(CorrosionCatalogAutoConfiguration.class) // for applications that name their auto-configurations
+// The first one is for applications that name their auto-configurations.
+@Import({CorrosionCatalogAutoConfiguration.class, LiveCatalogConfiguration.class})
 public final class CorrosionDiscoveryAutoConfiguration {
 
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     CorrosionDiscovery corrosionDiscovery(
-            Corrosion corrosion, LiveStreams liveStreams, CorrosionDiscoveryProperties properties) {
-        return new CorrosionDiscovery(corrosion, liveStreams, properties.options());
+            Corrosion corrosion,
+            LiveStreams liveStreams,
+            CorrosionDiscoveryProperties properties,
+            LiveCatalog catalog) {
+        return new CorrosionDiscovery(corrosion, liveStreams, properties.options(), catalog);
     }
 
     @Bean

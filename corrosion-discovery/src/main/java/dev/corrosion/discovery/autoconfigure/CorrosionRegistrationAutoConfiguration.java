@@ -3,6 +3,7 @@ package dev.corrosion.discovery.autoconfigure;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.discovery.registration.AdvertisedHost;
 import dev.corrosion.discovery.registration.ApplicationHealth;
 import dev.corrosion.discovery.registration.CorrosionAutoServiceRegistration;
@@ -68,6 +69,19 @@ public final class CorrosionRegistrationAutoConfiguration {
     @Fallback
     @ConditionalOnMissingBean
     CorrosionServiceRegistry corrosionServiceRegistry(
+            Corrosion corrosion,
+            Machine machine,
+            CorrosionRegistrationProperties properties,
+            ApplicationContext context,
+            ObjectProvider<WebServerDetails> web,
+            InetUtils network,
+            ObjectProvider<LiveCatalog> catalog) {
+        CorrosionServiceRegistry registry = registry(corrosion, machine, properties, context, web, network);
+        catalog.ifAvailable(registry::readOwnWritesIn);
+        return registry;
+    }
+
+    private static CorrosionServiceRegistry registry(
             Corrosion corrosion,
             Machine machine,
             CorrosionRegistrationProperties properties,

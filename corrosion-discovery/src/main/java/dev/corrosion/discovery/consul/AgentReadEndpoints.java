@@ -27,6 +27,9 @@ final class AgentReadEndpoints {
     private static final ForeignService SAMPLE = new ForeignService(
             "-", "-", "-", new ForeignService.Address("-", 0, "", "", 1, List.of(), Map.of()), false, List.of());
 
+    /** Characters of all registrations, which take about eight times as many bytes as objects. */
+    private static final int LARGE = 32 << 10;
+
     private final Corrosion corrosion;
     private final LocalServices local;
     private final ConsulJsonMapper mapper;
@@ -59,6 +62,11 @@ final class AgentReadEndpoints {
             case "status/peers" -> source -> peers(corrosion.status());
             default -> throw ConsulAgentApi.unsupported(parameters.path());
         };
+    }
+
+    /** Returns whether a query builds a large result before it is encoded. */
+    boolean isLarge(String topic) {
+        return (topic.equals("agent/services") || topic.equals("agent/checks")) && local.size() > LARGE;
     }
 
     private Map<String, Object> self(NodeStatus node) {
@@ -117,7 +125,6 @@ final class AgentReadEndpoints {
     private ResponseQuery services(ReadParameters parameters) {
         Filter filter = parameters.filter(mapper.registered(new LocalService(SAMPLE, false, "", "")));
         return source -> {
-            reserve(source);
             Map<String, Object> services = new TreeMap<>();
             local.all().stream()
                     .map(mapper::registered)
@@ -125,12 +132,6 @@ final class AgentReadEndpoints {
                     .forEach(service -> services.put(String.valueOf(service.get("ID")), service));
             return services;
         };
-    }
-
-    private void reserve(CatalogSource source) {
-        if (source instanceof LookupMemory.Lease lease) {
-            lease.reserveText(local.size());
-        }
     }
 
     private Map<String, Object> service(String id) {
@@ -142,7 +143,6 @@ final class AgentReadEndpoints {
     private ResponseQuery checks(ReadParameters parameters) {
         Filter filter = parameters.filter(mapper.check(Instance.SAMPLE, Check.SAMPLE));
         return source -> {
-            reserve(source);
             String node = corrosion.status().name();
             List<Map<String, Object>> all = new ArrayList<>();
             String reason = local.nodeMaintenance();

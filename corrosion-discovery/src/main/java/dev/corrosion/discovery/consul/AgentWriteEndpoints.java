@@ -7,6 +7,7 @@ import dev.corrosion.discovery.foreign.ForeignService;
 import dev.corrosion.discovery.foreign.LocalService;
 import dev.corrosion.discovery.foreign.LocalServices;
 import dev.corrosion.discovery.foreign.ServiceCheck;
+import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
 import dev.corrosion.http.ApiResponse;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -27,7 +29,7 @@ final class AgentWriteEndpoints {
     private static final Set<String> COMMON_PARAMETERS = Set.of("ns", "namespace", "partition", "ap", "dc");
 
     /**
-     * Time for which the answer to a change is held back until its rows are written, so that the next lookup shows it. After
+     * Time for which the answer to a change is held back until its rows are written and in memory, so that the next lookup shows it. After
      * that it is answered anyway, as by an agent of Consul that cannot reach its servers.
      */
     private static final Duration ROW_PATIENCE = Duration.ofSeconds(1);
@@ -38,11 +40,16 @@ final class AgentWriteEndpoints {
     /** Parsed JSON can take 30 times the memory of its text. */
     private static final int MAX_BODY = 128 << 10;
 
+    private static final Pattern PATHS =
+            Pattern.compile("/v1/agent/(maintenance|service/(register|(deregister|maintenance)/.+)|check/.+)");
+
     private final LocalServices local;
     private final ForeignRegistry registry;
+    private final LiveCatalog catalog;
     private final ReadParameters.Defaults defaults;
 
-    AgentWriteEndpoints(ForeignRegistry registry, ReadParameters.Defaults defaults) {
+    AgentWriteEndpoints(ForeignRegistry registry, LiveCatalog catalog, ReadParameters.Defaults defaults) {
+        this.catalog = catalog;
         this.local = registry.local();
         this.registry = registry;
         this.defaults = defaults;
@@ -50,7 +57,7 @@ final class AgentWriteEndpoints {
 
     /** Returns whether a path is handled by this class. */
     static boolean handles(String path) {
-        return path.matches("/v1/agent/(maintenance|service/(register|(deregister|maintenance)/.+)|check/.+)");
+        return PATHS.matcher(path).matches();
     }
 
     /**
@@ -174,14 +181,14 @@ final class AgentWriteEndpoints {
         if (!local.report(check, status, output)) {
             throw unknown("check", check);
         }
-        Mono<Void> written = changes ? registry.published().onErrorComplete().take(STATUS_PATIENCE) : Mono.empty();
+        Mono<Void> written = changes ? visible().onErrorComplete().take(STATUS_PATIENCE) : Mono.empty();
         return written.thenReturn(ApiResponse.json(200, ""));
     }
 
     private static void requireKnown(Call call, String... others) {
         Set<String> known = new HashSet<>(COMMON_PARAMETERS);
         known.addAll(List.of(others));
-        ReadParameters.requireKnown(call, known);
+        ReadParameters.requireKnown(call, known::contains);
     }
 
     private Mono<ApiResponse> doneOrNotFound(boolean found, String type, String id) {
@@ -195,8 +202,13 @@ final class AgentWriteEndpoints {
         return ApiException.notFound("Unknown " + type + " '" + id + "' on this node");
     }
 
+    /** Completes when lookups show the changes that were made so far. */
+    private Mono<Void> visible() {
+        return registry.published().then(Mono.fromSupplier(registry::lastWrite)).flatMap(catalog::whenApplied);
+    }
+
     private Mono<ApiResponse> done() {
-        return registry.published()
+        return visible()
                 .take(ROW_PATIENCE)
                 .onErrorComplete(OverloadedException.class)
                 .onErrorMap(e -> new CorrosionException(

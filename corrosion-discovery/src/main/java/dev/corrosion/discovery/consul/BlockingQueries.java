@@ -1,17 +1,20 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.Corrosion;
+import dev.corrosion.discovery.consul.Answers.Answer;
+import dev.corrosion.discovery.consul.Answers.Lookup;
 import dev.corrosion.discovery.foreign.DaemonThreads;
+import dev.corrosion.discovery.internal.Catalog;
+import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.http.ApiResponse;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -19,18 +22,13 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Implements Consul's blocking queries: responds immediately if the client does not have the current result, else as
- * soon as the result changes. Waiting requests do not occupy a thread. After a change, each distinct query runs once,
- * regardless of the number of waiting requests.
+ * soon as the result changes. Waiting requests do not occupy a thread. After a change, each distinct query that depends on the
+ * changed part of the catalogue runs once, regardless of the number of waiting requests.
  */
 final class BlockingQueries {
 
     /** Maximum number of waiting requests. */
     static final int MAX_WAITING = 1000;
-
-    /** Up to this number, queries read from the database individually; for more, the whole catalogue is read once. */
-    private static final int MAX_SEPARATE_READS = 8;
-
-    private static final Duration MIN_DELAY = Duration.ofMillis(20);
 
     /**
      * Minimum pause between evaluations, as a multiple of the last evaluation's duration. Limits the CPU time spent
@@ -38,27 +36,26 @@ final class BlockingQueries {
      */
     private static final int PAUSE_FACTOR = 4;
 
-    private final LookupMemory memory;
+    private final Answers answers;
     private final LargeResponses large = new LargeResponses(Runtime.getRuntime().maxMemory() / 16);
     private final ResponseIndexes indexes;
-    private final CatalogChangeNotifier changeNotifier;
-    private final Scheduler scheduler = DaemonThreads.scheduler("corrosion-blocking-queries", 2);
-    private final AtomicLong changes = new AtomicLong();
 
-    /** Guarded by this, like the fields below. */
-    private final Set<PendingRequest> waiting = new HashSet<>();
+    /** Queries of one service do not queue behind those of the whole catalogue. */
+    private final Evaluator ofServices = new Evaluator("corrosion-service-watches", Duration.ZERO);
 
-    /** Earliest time of the next evaluation, by {@link System#nanoTime}. */
-    private long pausedUntil = System.nanoTime();
+    private final Evaluator ofOthers = new Evaluator("corrosion-catalog-watches", Duration.ofMillis(20));
 
-    private boolean evaluationScheduled;
+    /** Guarded by this, like the fields below and those of the evaluators. */
+    private final Map<Scope, Set<PendingRequest>> waiting = new HashMap<>();
+
+    private int waitingCount;
+    private Catalog seen = Catalog.EMPTY;
     private boolean stopped;
 
     /** A waiting request. Compared by identity, since several clients may send the same request. */
     private static final class PendingRequest {
 
-        private final ReadParameters parameters;
-        private final ResponseQuery query;
+        private final Lookup lookup;
         private final BlockingQueryOptions options;
 
         /** Hash of the response that the client has. */
@@ -66,52 +63,48 @@ final class BlockingQueries {
 
         private final Sinks.One<ApiResponse> response = Sinks.one();
 
-        PendingRequest(ReadParameters parameters, ResponseQuery query, BlockingQueryOptions options, String hash) {
-            this.parameters = parameters;
-            this.query = query;
+        PendingRequest(Lookup lookup, BlockingQueryOptions options, String hash) {
+            this.lookup = lookup;
             this.options = options;
             this.hash = hash;
         }
     }
 
-    BlockingQueries(Corrosion corrosion, CatalogSource catalog, Clock clock) {
-        this.memory = new LookupMemory(corrosion, catalog, Runtime.getRuntime().maxMemory() / 5 * 2);
+    BlockingQueries(LiveCatalog catalog, Answers answers, Clock clock) {
+        this.answers = answers;
         this.indexes = new ResponseIndexes(clock);
-        this.changeNotifier = new CatalogChangeNotifier(corrosion, this::changed);
+        catalog.listen(this::changed);
     }
 
-    /** Reads the database on the calling thread; does not block while waiting for a change. */
-    Mono<ApiResponse> execute(ReadParameters parameters, ResponseQuery query, BlockingQueryOptions options) {
-        long changesBefore = changes.get();
-        SerializedResponse content = read(query);
-        String hash = content.hash(); // a waiting request must not keep the content
-        return ResponseIndexes.isCurrent(options, content)
-                ? Mono.defer(() -> awaitChange(new PendingRequest(parameters, query, options, hash), changesBefore))
-                : Mono.just(content.response(indexes.index(parameters, content, options.index()), large.body(content)));
+    /** Responds with the current answer, or waits for another one if the client has it. Does not block. */
+    Mono<ApiResponse> execute(Answer answer, BlockingQueryOptions options) {
+        SerializedResponse content = answer.content();
+        if (ResponseIndexes.isCurrent(options, content)) {
+            // A waiting request must not keep the content.
+            PendingRequest request = new PendingRequest(answer.lookup(), options, content.hash());
+            long revision = answer.revision();
+            return Mono.defer(() -> awaitChange(request, revision));
+        }
+        long index = indexes.index(answer.lookup().parameters(), content, options.index());
+        return Mono.just(content.response(index, large.body(content)));
     }
 
-    private SerializedResponse read(ResponseQuery query) {
-        try (LookupMemory.Lease catalog = memory.lease()) {
-            return SerializedResponse.of(query.execute(catalog));
+    private synchronized Mono<ApiResponse> awaitChange(PendingRequest request, long revision) {
+        if (stopped) {
+            return Mono.just(unavailable("The node is shutting down"));
         }
-    }
-
-    private Mono<ApiResponse> awaitChange(PendingRequest request, long changesBefore) {
-        synchronized (this) {
-            if (stopped) {
-                return Mono.just(unavailable("The node is shutting down"));
-            }
-            if (waiting.size() >= MAX_WAITING) {
-                return Mono.just(unavailable("Too many blocking queries; at most " + MAX_WAITING + " may wait"));
-            }
-            waiting.add(request);
+        if (waitingCount >= MAX_WAITING) {
+            return Mono.just(unavailable("Too many blocking queries; at most " + MAX_WAITING + " may wait"));
         }
-        changeNotifier.subscribe();
-        if (changes.get() != changesBefore) {
-            scheduleEvaluation();
+        Scope scope = request.lookup.scope();
+        waiting.computeIfAbsent(scope, first -> new HashSet<>()).add(request);
+        waitingCount++;
+        if (scope.revision(seen) != revision) {
+            evaluator(scope).add(scope);
         }
-        Mono<ApiResponse> timedOut =
-                Mono.fromCallable(() -> respond(request, read(request.query))).subscribeOn(scheduler);
+        Mono<ApiResponse> timedOut = Mono.fromCallable(
+                        () -> respond(request, answers.get(request.lookup).content()))
+                .subscribeOn(evaluator(scope).scheduler);
         return request.response
                 .asMono()
                 .timeout(request.options.maxWait(), timedOut)
@@ -119,73 +112,94 @@ final class BlockingQueries {
     }
 
     private synchronized void remove(PendingRequest request) {
-        waiting.remove(request);
+        waiting.computeIfPresent(
+                request.lookup.scope(), (scope, all) -> all.remove(request) && all.isEmpty() ? null : all);
+        waitingCount--;
     }
 
     synchronized int waiting() {
-        return waiting.size();
+        return waitingCount;
     }
 
     private ApiResponse respond(PendingRequest request, SerializedResponse content) {
         long before = request.options.index();
         boolean same = content.hash().equals(request.hash) && before != 0;
         return content.response(
-                same ? before : indexes.index(request.parameters, content, before), large.body(content));
+                same ? before : indexes.index(request.lookup.parameters(), content, before), large.body(content));
     }
 
-    private void changed() {
-        changes.incrementAndGet();
-        scheduleEvaluation();
+    private synchronized void changed(Catalog now) {
+        if (waitingCount > 0) {
+            for (Scope scope : Scope.changed(seen, now)) {
+                if (waiting.containsKey(scope)) {
+                    evaluator(scope).add(scope);
+                }
+            }
+        }
+        seen = now;
     }
 
-    private synchronized void scheduleEvaluation() {
-        if (!evaluationScheduled && !waiting.isEmpty()) {
-            evaluationScheduled = true;
-            long pause = Math.max(MIN_DELAY.toNanos(), pausedUntil - System.nanoTime());
-            scheduler.schedule(this::evaluate, pause, TimeUnit.NANOSECONDS);
+    private Evaluator evaluator(Scope scope) {
+        return scope.kind() == Scope.Kind.SERVICE ? ofServices : ofOthers;
+    }
+
+    /** Runs the queries of changed scopes on a thread of its own. */
+    private final class Evaluator {
+
+        private final Scheduler scheduler;
+        private final long delayNanos;
+        private Set<Scope> changed = new HashSet<>();
+        private boolean scheduled;
+
+        /** Earliest time of the next evaluation, by {@link System#nanoTime}. */
+        private long pausedUntil = System.nanoTime();
+
+        /** @param delay time for which changes are gathered */
+        Evaluator(String name, Duration delay) {
+            this.scheduler = DaemonThreads.scheduler(name, 1);
+            this.delayNanos = delay.toNanos();
+        }
+
+        void add(Scope scope) {
+            changed.add(scope);
+            schedule();
+        }
+
+        private void schedule() {
+            if (!scheduled && !changed.isEmpty()) {
+                scheduled = true;
+                long pause = Math.max(delayNanos, pausedUntil - System.nanoTime());
+                scheduler.schedule(this::evaluate, pause, TimeUnit.NANOSECONDS);
+            }
+        }
+
+        private void evaluate() {
+            long startNanos = System.nanoTime();
+            List<PendingRequest> requests = new ArrayList<>();
+            synchronized (BlockingQueries.this) {
+                changed.forEach(scope -> requests.addAll(waiting.getOrDefault(scope, Set.of())));
+                changed = new HashSet<>();
+            }
+            try {
+                requests.stream()
+                        .collect(Collectors.groupingBy(request -> request.lookup.parameters()))
+                        .values()
+                        .forEach(BlockingQueries.this::respondIfChanged);
+            } finally {
+                synchronized (BlockingQueries.this) {
+                    long endNanos = System.nanoTime();
+                    pausedUntil = endNanos + PAUSE_FACTOR * (endNanos - startNanos);
+                    scheduled = false;
+                    schedule();
+                }
+            }
         }
     }
 
-    private void evaluate() {
-        long startNanos = System.nanoTime();
-        long changesBefore = changes.get();
-        Map<ReadParameters, List<PendingRequest>> requestsByParameters;
-        synchronized (this) {
-            requestsByParameters = waiting.stream().collect(Collectors.groupingBy(request -> request.parameters));
-        }
-        requestsByParameters.values().stream()
-                .collect(Collectors.groupingBy(
-                        requests -> requests.get(0).parameters.namespace()))
-                .forEach(this::evaluateNamespace);
-        synchronized (this) {
-            long endNanos = System.nanoTime();
-            pausedUntil = endNanos + PAUSE_FACTOR * (endNanos - startNanos);
-            evaluationScheduled = false;
-        }
-        if (changes.get() != changesBefore) {
-            scheduleEvaluation();
-        }
-        if (!requestsByParameters.isEmpty()) {
-            changeNotifier.subscribe();
-        }
-    }
-
-    private void evaluateNamespace(String namespace, List<List<PendingRequest>> groups) {
-        try (LookupMemory.Lease catalog = memory.lease()) {
-            CatalogSource snapshot = new CatalogSnapshot(catalog);
-            Function<ResponseQuery, SerializedResponse> reader =
-                    groups.size() > MAX_SEPARATE_READS && memory.fits(namespace)
-                            ? query -> SerializedResponse.of(query.execute(snapshot))
-                            : this::read;
-            groups.forEach(requests -> respondIfChanged(requests, reader));
-        } catch (RuntimeException e) {
-            groups.stream().flatMap(List::stream).forEach(request -> request.response.tryEmitError(e));
-        }
-    }
-
-    private void respondIfChanged(List<PendingRequest> requests, Function<ResponseQuery, SerializedResponse> reader) {
+    /** @param requests requests with equal parameters */
+    private void respondIfChanged(List<PendingRequest> requests) {
         try {
-            SerializedResponse content = reader.apply(requests.get(0).query);
+            SerializedResponse content = answers.get(requests.get(0).lookup).content();
             requests.stream()
                     .filter(request -> !content.hash().equals(request.hash))
                     .forEach(request -> request.response.tryEmitValue(respond(request, content)));
@@ -194,21 +208,17 @@ final class BlockingQueries {
         }
     }
 
-    void start() {
-        changeNotifier.start();
-        synchronized (this) {
-            stopped = false;
-        }
+    synchronized void start() {
+        stopped = false;
     }
 
     /** Completes all waiting requests, since the server would wait for them during its shutdown. */
     void stop() {
-        Set<PendingRequest> released;
+        List<PendingRequest> released;
         synchronized (this) {
             stopped = true;
-            released = Set.copyOf(waiting);
+            released = waiting.values().stream().flatMap(Set::stream).toList();
         }
-        changeNotifier.stop();
         released.forEach(request -> request.response.tryEmitValue(unavailable("The node is shutting down")));
     }
 

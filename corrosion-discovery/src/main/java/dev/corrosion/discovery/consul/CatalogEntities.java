@@ -60,7 +60,8 @@ public final class CatalogEntities {
                     false);
         }
 
-        static Check maintenance(String instance, String reason) {
+        /** Returns the check that stands for the maintenance of an instance. */
+        public static Check maintenance(String instance, String reason) {
             return new Check(
                     SERVICE_MAINTENANCE + instance,
                     "Service Maintenance Mode",
@@ -71,7 +72,8 @@ public final class CatalogEntities {
                     false);
         }
 
-        static Check nodeMaintenance(String reason) {
+        /** Returns the check that stands for the maintenance of a node. */
+        public static Check nodeMaintenance(String reason) {
             return new Check(NODE_MAINTENANCE, "Node Maintenance Mode", reason, "critical", "", "maintenance", true);
         }
     }

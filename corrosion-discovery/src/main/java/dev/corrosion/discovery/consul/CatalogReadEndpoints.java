@@ -3,8 +3,9 @@ package dev.corrosion.discovery.consul;
 import dev.corrosion.discovery.consul.CatalogEntities.Check;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.CatalogEntities.Node;
+import dev.corrosion.discovery.internal.CatalogView;
+import dev.corrosion.discovery.internal.LookupMemory;
 import dev.corrosion.http.ApiException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +21,8 @@ final class CatalogReadEndpoints {
 
     private static final Set<String> STATES = Set.of("any", "passing", "warning", "critical");
 
+    private static final Set<String> WITHOUT_NAME = Set.of("catalog/datacenters", "catalog/nodes", "catalog/services");
+
     private final ConsulJsonMapper mapper;
 
     CatalogReadEndpoints(ConsulJsonMapper mapper) {
@@ -34,7 +37,7 @@ final class CatalogReadEndpoints {
      * @throws ApiException 400 if the path is unknown
      */
     ResponseQuery query(String topic, String name, ReadParameters parameters) {
-        if (name.isEmpty() != topic.matches("catalog/(datacenters|nodes|services)")) {
+        if (name.isEmpty() != WITHOUT_NAME.contains(topic)) {
             throw ConsulAgentApi.unsupported(parameters.path());
         }
         return switch (topic) {
@@ -42,19 +45,27 @@ final class CatalogReadEndpoints {
             case "catalog/nodes" -> nodes(parameters);
             case "catalog/node" -> node(name, parameters);
             case "catalog/services" -> services(parameters);
-            case "catalog/service" ->
-                instances(name, parameters, mapper::catalogService, mapper.catalogService(Instance.SAMPLE));
-            case "health/service" ->
-                instances(name, parameters, mapper::healthService, mapper.healthService(Instance.SAMPLE));
+            case "catalog/service" -> instances(name, parameters, mapper::catalogService);
+            case "health/service" -> instances(name, parameters, mapper::healthService);
             case "health/checks" ->
                 checks(
                         parameters,
                         source -> checksOfInstances(source.instances(parameters.namespace(), name).stream()
-                                .filter(parameters::test)
-                                .toList()));
-            case "health/node" -> checks(parameters, source -> checksOfNode(source, name, parameters));
+                                .filter(parameters::test)));
+            case "health/node" -> checks(parameters, source -> checksOf(source, parameters, node -> node.is(name)));
             case "health/state" -> state(name, parameters);
             default -> throw ConsulAgentApi.unsupported(parameters.path());
+        };
+    }
+
+    /** Returns the part of the catalogue that the {@link #query} with these arguments reads. */
+    static Scope scope(String topic, String name, ReadParameters parameters) {
+        return switch (topic) {
+            case "catalog/datacenters", "catalog/nodes" -> Scope.NODES;
+            case "catalog/service", "health/service", "health/checks" -> Scope.service(parameters.namespace(), name);
+            case "catalog/services" ->
+                parameters.acceptsAll() ? Scope.serviceList(parameters.namespace()) : Scope.CATALOG;
+            default -> Scope.CATALOG;
         };
     }
 
@@ -79,17 +90,19 @@ final class CatalogReadEndpoints {
                 return null;
             }
             Map<String, Object> services = new TreeMap<>();
-            source.instances(parameters.namespace()).stream()
-                    .filter(instance -> instance.node().id().equals(node.id()))
+            source.instancesWhere(parameters.namespace(), row -> row.nodeId().equals(node.id())).stream()
                     .map(mapper::service)
                     .filter(filter::test)
                     .forEach(service -> services.put(String.valueOf(service.get("ID")), service));
-            return Map.of("Node", mapper.node(node), "Services", services);
+            return new TreeMap<>(Map.of("Node", mapper.node(node), "Services", services));
         };
     }
 
     /** Returns the names of services with their tags. */
     private ResponseQuery services(ReadParameters parameters) {
+        if (parameters.acceptsAll()) {
+            return source -> source.tagsByService(parameters.namespace());
+        }
         Filter filter = parameters.filter(mapper.catalogService(Instance.SAMPLE));
         return source -> source.instances(parameters.namespace()).stream()
                 .filter(parameters::test)
@@ -102,18 +115,14 @@ final class CatalogReadEndpoints {
     }
 
     private ResponseQuery instances(
-            String service,
-            ReadParameters parameters,
-            Function<Instance, Map<String, Object>> converter,
-            Map<String, Object> sample) {
-        Filter filter = parameters.filter(sample);
+            String service, ReadParameters parameters, Function<Instance, Map<String, Object>> converter) {
+        Filter filter = parameters.filter(converter.apply(Instance.SAMPLE));
         return source -> {
             List<Instance> all = source.instances(parameters.namespace(), service);
-            return (parameters.passing() ? passing(all) : all.stream())
+            return LookupMemory.array((parameters.passing() ? passing(all) : all.stream())
                     .filter(parameters::test)
                     .map(converter)
-                    .filter(filter::test)
-                    .toList();
+                    .filter(filter::test));
         };
     }
 
@@ -122,65 +131,49 @@ final class CatalogReadEndpoints {
      * warning, and includes those without a port.
      */
     private static Stream<Instance> passing(List<Instance> all) {
-        List<Instance> candidates = all.stream()
-                .filter(instance -> instance.chosen()
+        Predicate<Instance> candidate = instance -> (instance.chosen()
                         || (instance.port() == 0
                                 && !instance.host().isEmpty()
                                 && !instance.status().equals("critical")))
-                .filter(instance -> instance.checks().stream()
-                        .noneMatch(check -> !check.ofNode() && check.status().equals("warning")))
-                .toList();
+                && instance.checks().stream()
+                        .noneMatch(check -> !check.ofNode() && check.status().equals("warning"));
         Predicate<Instance> up = instance -> instance.status().equals("passing");
-        return candidates.stream().anyMatch(up)
-                ? candidates.stream().filter(up.or(Instance::chosen))
-                : candidates.stream();
+        return all.stream()
+                .filter(all.stream().anyMatch(candidate.and(up)) ? candidate.and(up.or(Instance::chosen)) : candidate);
     }
 
-    private ResponseQuery checks(ReadParameters parameters, Function<CatalogSource, Stream<Map<String, Object>>> all) {
+    private ResponseQuery checks(ReadParameters parameters, Function<CatalogView, Stream<Map<String, Object>>> all) {
         Filter filter = parameters.filter(mapper.check(Instance.SAMPLE, Check.SAMPLE));
-        return source -> all.apply(source).filter(filter::test).toList();
+        return source -> LookupMemory.array(all.apply(source).filter(filter::test));
     }
 
     private ResponseQuery state(String state, ReadParameters parameters) {
         if (!STATES.contains(state)) {
             throw ApiException.badRequest("Invalid state '" + state + "'; it must be one of " + new TreeSet<>(STATES));
         }
-        return checks(parameters, source -> {
-            List<Map<String, Object>> checks = new ArrayList<>();
-            source.nodes().stream()
-                    .filter(node -> parameters.testMetadata(node.metadata()))
-                    .map(mapper::check)
-                    .forEach(checks::add);
-            allChecks(source.instances(parameters.namespace()).stream()
-                            .filter(parameters::test)
-                            .toList())
-                    .forEach(checks::add);
-            return checks.stream().filter(check -> state.equals("any") || state.equals(check.get("Status")));
-        });
+        return checks(
+                parameters, source -> checksOf(source, parameters, node -> parameters.testMetadata(node.metadata()))
+                        .filter(check -> state.equals("any") || state.equals(check.get("Status"))));
     }
 
-    private Stream<Map<String, Object>> checksOfNode(CatalogSource source, String name, ReadParameters parameters) {
-        return Stream.concat(
-                source.nodes().stream().filter(node -> node.is(name)).map(mapper::check),
-                allChecks(source.instances(parameters.namespace()).stream()
-                        .filter(instance -> instance.node().is(name))
-                        .toList()));
-    }
-
-    /** Returns the checks of instances, and the maintenance of their nodes. */
-    private Stream<Map<String, Object>> allChecks(List<Instance> instances) {
-        Map<String, Map<String, Object>> byNode = new TreeMap<>();
+    /** Returns the checks of some nodes, their maintenance, and the checks of their instances. */
+    private Stream<Map<String, Object>> checksOf(CatalogView source, ReadParameters parameters, Predicate<Node> nodes) {
+        List<Instance> instances =
+                source.instancesWhere(parameters.namespace(), row -> nodes.test(source.node(row.nodeId())));
+        Map<String, Map<String, Object>> maintenance = new TreeMap<>();
         for (Instance instance : instances) {
             instance.checks().stream()
                     .filter(check -> check.id().equals(CatalogEntities.NODE_MAINTENANCE) && check.ofNode())
-                    .forEach(check -> byNode.put(instance.node().id(), mapper.check(instance, check)));
+                    .forEach(check -> maintenance.put(instance.node().id(), mapper.check(instance, check)));
         }
-        return Stream.concat(byNode.values().stream(), checksOfInstances(instances));
+        return Stream.concat(
+                Stream.concat(source.nodes().stream().filter(nodes).map(mapper::check), maintenance.values().stream()),
+                checksOfInstances(instances.stream()));
     }
 
     /** Returns the checks of instances, without the checks of their nodes. */
-    private Stream<Map<String, Object>> checksOfInstances(List<Instance> instances) {
-        return instances.stream().flatMap(instance -> instance.checks().stream()
+    private Stream<Map<String, Object>> checksOfInstances(Stream<Instance> instances) {
+        return instances.flatMap(instance -> instance.checks().stream()
                 .filter(check -> !check.ofNode())
                 .map(check -> mapper.check(instance, check)));
     }

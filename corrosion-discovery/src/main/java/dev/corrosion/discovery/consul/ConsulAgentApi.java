@@ -2,6 +2,7 @@ package dev.corrosion.discovery.consul;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
+import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
@@ -9,9 +10,10 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Mono;
 
@@ -32,6 +34,8 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
 
     private static final String ROOT = "/v1/";
     private static final String AGENT = ROOT + "agent/";
+    private static final String CATALOG = ROOT + "catalog/";
+    private static final String HEALTH = ROOT + "health/";
     private static final String KEYS = ROOT + "kv/";
 
     /** Prefixes of the other parts of Consul's API. */
@@ -57,7 +61,7 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
             .toList();
 
     private static final List<String> ROOTS = Stream.concat(
-                    Stream.of(AGENT, ROOT + "catalog/", ROOT + "health/", ROOT + "status/"), UNSUPPORTED.stream())
+                    Stream.of(AGENT, CATALOG, HEALTH, ROOT + "status/"), UNSUPPORTED.stream())
             .toList();
 
     /** Supported parameters by path, in addition to the common ones. */
@@ -74,6 +78,9 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
     private final AgentWriteEndpoints agentWrites;
     private final AgentReadEndpoints agentReads;
     private final CatalogReadEndpoints catalogReads;
+    private final LiveCatalog catalog;
+    private final boolean ownsCatalog;
+    private final Answers answers;
     private final BlockingQueries queries;
     private volatile boolean running;
 
@@ -83,18 +90,41 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
     }
 
     /**
-     * Creates the API of a node.
+     * Creates the API of a node. It follows the catalogue until it is {@linkplain #stop stopped}.
      *
      * @param namespace namespace of requests that do not specify one
      * @param datacenter datacenter that is reported to clients and accepted in requests
      */
     public ConsulAgentApi(Corrosion corrosion, ForeignRegistry registry, String namespace, String datacenter) {
-        ConsulJsonMapper mapper = new ConsulJsonMapper(datacenter);
-        this.defaults = new ReadParameters.Defaults(namespace, datacenter);
-        this.agentWrites = new AgentWriteEndpoints(registry, defaults);
+        this(
+                corrosion,
+                registry,
+                new ReadParameters.Defaults(namespace, datacenter),
+                LiveCatalog.complete(corrosion),
+                true);
+    }
+
+    /** For the auto-configuration, whose beans share one catalogue; not part of the API. */
+    public ConsulAgentApi(
+            Corrosion corrosion, ForeignRegistry registry, String namespace, String datacenter, LiveCatalog catalog) {
+        this(corrosion, registry, new ReadParameters.Defaults(namespace, datacenter), catalog, false);
+    }
+
+    private ConsulAgentApi(
+            Corrosion corrosion,
+            ForeignRegistry registry,
+            ReadParameters.Defaults defaults,
+            LiveCatalog catalog,
+            boolean ownsCatalog) {
+        ConsulJsonMapper mapper = new ConsulJsonMapper(defaults.datacenter());
+        this.defaults = defaults;
+        this.catalog = catalog;
+        this.ownsCatalog = ownsCatalog;
+        this.answers = new Answers(catalog, Runtime.getRuntime().maxMemory() / 16);
+        this.agentWrites = new AgentWriteEndpoints(registry, catalog, defaults);
         this.agentReads = new AgentReadEndpoints(corrosion, registry, mapper);
         this.catalogReads = new CatalogReadEndpoints(mapper);
-        this.queries = new BlockingQueries(corrosion, new CatalogReader(corrosion), Clock.systemUTC());
+        this.queries = new BlockingQueries(catalog, answers, Clock.systemUTC());
     }
 
     @Override
@@ -111,6 +141,19 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
     @Override
     public ApiResponse answer(Call call) {
         return Objects.requireNonNull(answerLater(call).block());
+    }
+
+    @Override
+    public @Nullable Mono<ApiResponse> answerWithoutBlocking(Call call) {
+        if (!call.method().equals("GET") || !isOfCatalog(call.path())) {
+            return null;
+        }
+        Answers.Answer answer = answers.kept(parameters(call));
+        return answer == null ? null : queries.execute(answer, options(call));
+    }
+
+    private static boolean isOfCatalog(String path) {
+        return path.startsWith(CATALOG) || path.startsWith(HEALTH);
     }
 
     @Override
@@ -147,17 +190,46 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
     }
 
     private Mono<ApiResponse> read(Call call) {
+        Answers.Lookup lookup = lookup(parameters(call));
+        BlockingQueryOptions options = options(call);
+        if (catalog.latest() == null && isOfCatalog(call.path())) {
+            return catalog.whenLoaded()
+                    .onErrorComplete()
+                    .then(Mono.defer(() -> queries.execute(answers.get(lookup), options)));
+        }
+        return queries.execute(answers.get(lookup), options);
+    }
+
+    private ReadParameters parameters(Call call) {
         call.permissions().requireRead("services");
         call.permissions().requireRead("checks");
-        String[] parts = call.path().substring(ROOT.length()).split("/", 3);
-        String topic = parts[0] + "/" + parts[1];
-        String name = parts.length > 2 ? parts[2] : "";
-        ReadParameters parameters = ReadParameters.of(call, defaults, PARAMETERS.getOrDefault(topic, Set.of()));
-        // Built for each evaluation, so that waiting requests do not keep their compiled filters in memory.
-        ResponseQuery query = topic.startsWith("agent/") || topic.startsWith("status/")
-                ? source -> agentReads.query(topic, name, parameters).execute(source)
-                : source -> catalogReads.query(topic, name, parameters).execute(source);
-        return queries.execute(parameters, query, BlockingQueryOptions.of(call, new Random()));
+        return ReadParameters.of(call, defaults, PARAMETERS.getOrDefault(topic(call.path()), Set.of()));
+    }
+
+    private static BlockingQueryOptions options(Call call) {
+        return BlockingQueryOptions.of(call, ThreadLocalRandom.current());
+    }
+
+    /** Returns the first two segments after the root, such as {@code health/service}. */
+    private static String topic(String path) {
+        int end = path.indexOf('/', path.indexOf('/', ROOT.length()) + 1);
+        return path.substring(ROOT.length(), end < 0 ? path.length() : end);
+    }
+
+    /** The query is built for each evaluation, so that waiting requests do not keep their compiled filters in memory. */
+    private Answers.Lookup lookup(ReadParameters parameters) {
+        String path = parameters.path();
+        String topic = topic(path);
+        String name = path.substring(Math.min(path.length(), ROOT.length() + topic.length() + 1));
+        if (!isOfCatalog(path)) {
+            ResponseQuery query =
+                    source -> agentReads.query(topic, name, parameters).execute(source);
+            return new Answers.Lookup(parameters, Scope.AGENT, query, agentReads.isLarge(topic));
+        }
+        Scope scope = CatalogReadEndpoints.scope(topic, name, parameters);
+        ResponseQuery query =
+                source -> catalogReads.query(topic, name, parameters).execute(source);
+        return new Answers.Lookup(parameters, scope, query, scope.equals(Scope.CATALOG));
     }
 
     /** Returns the number of requests that wait for a change. */
@@ -167,6 +239,9 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
 
     @Override
     public void start() {
+        if (ownsCatalog) {
+            catalog.start();
+        }
         queries.start();
         running = true;
     }
@@ -176,6 +251,9 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
     public void stop() {
         running = false;
         queries.stop();
+        if (ownsCatalog) {
+            catalog.close();
+        }
     }
 
     @Override

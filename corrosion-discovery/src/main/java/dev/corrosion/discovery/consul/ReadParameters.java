@@ -3,10 +3,11 @@ package dev.corrosion.discovery.consul;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Parsed parameters of a read request. Unsupported parameters are rejected, unless they have no effect here.
@@ -52,9 +53,7 @@ record ReadParameters(
 
     /** @param pathParameters supported parameters in addition to the common ones */
     static ReadParameters of(Call call, Defaults defaults, Set<String> pathParameters) {
-        Set<String> known = new HashSet<>(pathParameters);
-        known.addAll(COMMON);
-        requireKnown(call, known);
+        requireKnown(call, name -> COMMON.contains(name) || pathParameters.contains(name));
         require(call, "dc", Set.of(defaults.datacenter()), "The only datacenter is " + defaults.datacenter());
         require(
                 call,
@@ -77,9 +76,9 @@ record ReadParameters(
         return name.isEmpty() ? defaults.namespace() : name;
     }
 
-    static void requireKnown(Call call, Set<String> known) {
+    static void requireKnown(Call call, Predicate<String> known) {
         for (String name : call.parameters().keySet()) {
-            if (!known.contains(name) && !WITHOUT_EFFECT.contains(name)) {
+            if (!known.test(name) && !WITHOUT_EFFECT.contains(name)) {
                 throw ApiException.badRequest("Unknown parameter " + name + " for " + call.path());
             }
         }
@@ -93,18 +92,32 @@ record ReadParameters(
     }
 
     private static List<String> all(Call call, String name) {
-        if (call.parameters().getOrDefault(name, List.of()).size() > MAX_VALUES) {
+        List<String> values = call.parameters().getOrDefault(name, List.of());
+        if (values.size() > MAX_VALUES) {
             throw ApiException.badRequest("Parameter " + name + " may be given at most " + MAX_VALUES + " times");
         }
-        return call.parameters().getOrDefault(name, List.of()).stream()
-                .filter(value -> !value.isEmpty())
-                .toList();
+        return values.isEmpty()
+                ? List.of()
+                : values.stream().filter(value -> !value.isEmpty()).toList();
     }
 
     /** Returns a boolean parameter. Without a value it is true. */
     static boolean flag(Call call, String name) {
         String value = call.query().getOrDefault(name, "");
         return value.isEmpty() || GoBoolean.parse(name, value);
+    }
+
+    /** Returns about how much memory these parameters take. */
+    long bytes() {
+        return Stream.of(List.of(path, namespace, expression), tags, nodeMetadata)
+                .flatMap(List::stream)
+                .mapToLong(text -> 50 + 2L * text.length())
+                .sum();
+    }
+
+    /** Returns whether all instances are wanted, whatever their tags, nodes and fields. */
+    boolean acceptsAll() {
+        return tags.isEmpty() && nodeMetadata.isEmpty() && expression.isBlank();
     }
 
     boolean test(Instance instance) {

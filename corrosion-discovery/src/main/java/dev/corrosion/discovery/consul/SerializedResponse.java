@@ -1,15 +1,13 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.discovery.internal.LookupMemory;
 import dev.corrosion.http.ApiResponse;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.json.JsonWriter;
 
 /**
  * Serialized content of a response.
@@ -24,10 +22,14 @@ record SerializedResponse(byte[] json, String hash) {
 
     private static final int HASH_BYTES = 16;
 
-    private static final JsonWriter<Object> JSON = JsonWriter.standard();
-
     static SerializedResponse of(@Nullable Object answer) {
-        byte[] json = (answer == null ? "null" : JSON.writeToString(answer)).getBytes(StandardCharsets.UTF_8);
+        try (LookupMemory.Lease memory = LookupMemory.SHARED.lease()) {
+            return of(answer, memory);
+        }
+    }
+
+    static SerializedResponse of(@Nullable Object answer, LookupMemory.Lease memory) {
+        byte[] json = memory.encode(answer);
         return new SerializedResponse(
                 json,
                 answer instanceof Map<?, ?> map && map.get(CONTENT_HASH) instanceof String own ? own : hash(json));
@@ -42,13 +44,16 @@ record SerializedResponse(byte[] json, String hash) {
 
     /** Returns a response with the headers that Consul's clients read. */
     ApiResponse response(long index, ApiResponse.Body body) {
-        ApiResponse plain = ApiResponse.json(200, "");
-        Map<String, String> headers = new HashMap<>(plain.headers());
-        headers.put("x-consul-index", Long.toString(index));
-        headers.put("x-consul-contenthash", hash);
-        headers.put("x-consul-knownleader", "true");
-        headers.put("x-consul-lastcontact", "0");
-        return new ApiResponse(200, headers, body);
+        return new ApiResponse(
+                200,
+                Map.of(
+                        "content-type", "application/json",
+                        "cache-control", "no-store",
+                        "x-consul-index", Long.toString(index),
+                        "x-consul-contenthash", hash,
+                        "x-consul-knownleader", "true",
+                        "x-consul-lastcontact", "0"),
+                body);
     }
 
     private static String hash(byte[] json) {

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.foreign;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.WriteResult;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.SteadyClock;
 import java.time.Clock;
@@ -10,6 +11,7 @@ import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -85,6 +87,11 @@ public final class ForeignRegistry implements SmartLifecycle {
     /** Completes when the changes that were made so far are in the tables, or fails with the next attempt to write them. */
     public Mono<Void> published() {
         return publisher.published();
+    }
+
+    /** Returns the last transaction that has changed the rows, or null if there is none. */
+    public @Nullable WriteResult lastWrite() {
+        return table.lastWrite();
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.WriteResult;
 import dev.corrosion.discovery.foreign.ServiceColumns.Values;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,7 @@ final class ForeignServiceTable {
     private final Corrosion corrosion;
     private final String source;
     private final Clock clock;
+    private volatile @Nullable WriteResult lastWrite;
 
     ForeignServiceTable(Corrosion corrosion, String source, Clock clock) {
         this.corrosion = corrosion;
@@ -184,8 +187,15 @@ final class ForeignServiceTable {
     /** Executes statements, if there are any, in one transaction. */
     void write(List<Statement> statements) {
         if (!statements.isEmpty()) {
-            corrosion.write(statements.toArray(Statement[]::new));
+            WriteResult result = corrosion.write(statements.toArray(Statement[]::new));
+            if (result.version() > 0) {
+                lastWrite = result;
+            }
         }
+    }
+
+    @Nullable WriteResult lastWrite() {
+        return lastWrite;
     }
 
     /** Returns the services that have rows, with the last status of their checks. */

@@ -1,9 +1,8 @@
-package dev.corrosion.discovery;
+package dev.corrosion.discovery.internal;
 
 import dev.corrosion.Row;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
+import dev.corrosion.discovery.ServiceName;
+import dev.corrosion.discovery.Standing;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -11,157 +10,147 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the catalogue incrementally from instances, critical checks and members. Each change rebuilds only the
- * affected services. Not thread-safe; used by one subscription of {@link CatalogFeed}.
+ * Builds the catalogue incrementally from instances and members. A change costs in proportion to the services that it affects.
+ * Not thread-safe; used by one subscription of {@link CatalogFeed}.
  */
 final class CatalogBuilder {
 
-    private final DiscoveryOptions options;
-    private final InvalidRowLogger warnings;
+    /** @param name normalized name */
+    private record ServiceKey(String namespace, String name) {}
 
-    /** Rows by normalized service name, then by instance ID, so that the order is the same on all nodes. */
-    private final Map<String, TreeMap<String, ServiceRow>> rowsByService = new HashMap<>();
+    /** The instances of a service by ID, so that the order is the same on all nodes. */
+    private static final class Service {
 
-    private final Map<String, ServiceRow> rowsByInstance = new HashMap<>();
-    private final Set<String> critical = new HashSet<>();
-    private final Set<String> changedServices = new HashSet<>();
-    private @Nullable NodeAvailability nodes;
+        private final ServiceKey key;
+        private final Map<String, CatalogRow> rows = new TreeMap<>();
+
+        Service(ServiceKey key) {
+            this.key = key;
+        }
+    }
+
+    private final Function<Row, @Nullable Object> namespaceOf;
+    private final LongSupplier revisions;
+    private final Map<ServiceKey, Service> services = new HashMap<>();
+    private final Map<String, Service> servicesByInstance = new HashMap<>();
+    private final Map<String, Set<String>> instancesByNode = new HashMap<>();
+
+    /** Instances whose standing has to be determined. */
+    private Set<String> changedInstances = new HashSet<>();
+
+    private Set<Service> changedServices = new HashSet<>();
+    private @Nullable NodeAvailability availability;
+    private Map<String, Catalog.Node> nodes = Map.of();
     private boolean servicesRead;
+    private Catalog catalog = Catalog.EMPTY;
 
-    private ServiceCatalog catalog;
-
-    /** @param previous the previous catalogue, whose unchanged parts are reused */
-    CatalogBuilder(DiscoveryOptions options, InvalidRowLogger warnings, ServiceCatalog previous) {
-        this.options = options;
-        this.warnings = warnings;
-        this.catalog = previous;
+    /** @param revisions returns a higher number each time */
+    CatalogBuilder(Function<Row, @Nullable Object> namespaceOf, LongSupplier revisions) {
+        this.namespaceOf = namespaceOf;
+        this.revisions = revisions;
     }
 
     void applyServices(RowChanges update) {
         if (update.complete()) {
-            changedServices.addAll(rowsByService.keySet());
-            changedServices.addAll(catalog.servicesByKey().keySet());
-            rowsByService.clear();
-            rowsByInstance.clear();
-            critical.clear();
+            List.copyOf(servicesByInstance.keySet()).forEach(this::remove);
             servicesRead = true;
         }
         for (RowChanges.RowChange change : update.changes()) {
-            remove(String.valueOf(change.row().getString("instance_id")));
-            ServiceRow row = change.exists() ? ServiceRow.parse(change.row(), warnings) : null;
-            if (row != null) {
-                rowsByInstance.put(row.id(), row);
-                if (change.row().getLong("critical") > 0) {
-                    critical.add(row.id());
+            if (change.row().get("instance_id") instanceof String id) {
+                remove(id);
+                if (change.exists() && namespaceOf.apply(change.row()) instanceof String namespace) {
+                    add(namespace, CatalogRow.of(change.row()));
                 }
-                rowsByService
-                        .computeIfAbsent(row.key(), service -> new TreeMap<>())
-                        .put(row.id(), row);
-                changedServices.add(row.key());
             }
         }
     }
 
-    private void remove(String instanceId) {
-        critical.remove(instanceId);
-        ServiceRow row = rowsByInstance.remove(instanceId);
-        if (row != null) {
-            String service = row.key();
-            Map<String, ServiceRow> rest = Objects.requireNonNull(rowsByService.get(service));
-            rest.remove(instanceId);
-            if (rest.isEmpty()) {
-                rowsByService.remove(service);
-            }
+    private void add(String namespace, CatalogRow row) {
+        Service service =
+                services.computeIfAbsent(new ServiceKey(namespace, ServiceName.normalize(row.service())), Service::new);
+        service.rows.put(row.id(), row);
+        servicesByInstance.put(row.id(), service);
+        instancesByNode.computeIfAbsent(row.nodeId(), node -> new HashSet<>()).add(row.id());
+        changedInstances.add(row.id());
+    }
+
+    private void remove(String id) {
+        Service service = servicesByInstance.remove(id);
+        if (service != null) {
+            CatalogRow row = Objects.requireNonNull(service.rows.remove(id));
+            instancesByNode.computeIfPresent(row.nodeId(), (node, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
+            changedInstances.remove(id);
             changedServices.add(service);
         }
     }
 
     void applyMembers(List<Row> rows) {
+        NodeAvailability before = availability;
         NodeAvailability now = NodeAvailability.of(rows);
-        NodeAvailability before = nodes;
-        nodes = now;
-        rowsByService.forEach((service, instances) -> {
+        Map<String, Catalog.Node> members = new HashMap<>();
+        for (Row row : rows) {
+            String id = CatalogRow.text(row, "id");
+            Standing standing = now.standing(id, null, false);
+            members.put(id, new Catalog.Node(row, standing));
+        }
+        instancesByNode.forEach((node, ids) -> {
             if (before == null
-                    || instances.values().stream()
-                            .anyMatch(row ->
-                                    now.differsFrom(before, row.instance().getNodeId()))) {
-                changedServices.add(service);
+                    || now.differsFrom(before, node)
+                    || !Objects.equals(members.get(node), nodes.get(node))) {
+                changedInstances.addAll(ids);
             }
         });
+        availability = now;
+        nodes = Map.copyOf(members);
     }
 
-    /**
-     * Returns the current catalogue: the same object if nothing changed, null until services, checks and members have
-     * all been read.
-     */
-    @Nullable ServiceCatalog build() {
-        NodeAvailability availability = nodes;
-        if (availability == null || !servicesRead) {
+    /** Returns a new snapshot, or null until both instances and members have been read. */
+    @SuppressWarnings("ReferenceEquality") // applyMembers creates a new map
+    @Nullable Catalog build() {
+        NodeAvailability known = availability;
+        if (known == null || !servicesRead) {
             return null;
         }
-        Map<String, ServiceCatalog.ServiceEntry> changed = new HashMap<>();
-        for (String service : changedServices) {
-            ServiceCatalog.ServiceEntry before = catalog.service(service);
-            ServiceCatalog.ServiceEntry now = entry(service, availability, before);
-            if (!now.instances().equals(before.instances())) {
-                changed.put(service, now);
+        for (String id : changedInstances) {
+            Service service = Objects.requireNonNull(servicesByInstance.get(id));
+            service.rows.computeIfPresent(id, (same, row) -> row.on(known));
+            changedServices.add(service);
+        }
+        long revision = revisions.getAsLong();
+        SnapshotMap<Catalog.Namespace> namespaces = catalog.namespaces();
+        for (Service service : changedServices) {
+            String name = service.key.namespace();
+            Catalog.Namespace now = with(namespaces.getOrDefault(name, Catalog.Namespace.NONE), service, revision);
+            namespaces = namespaces.with(name, now.services().isEmpty() ? null : now);
+            if (service.rows.isEmpty()) {
+                services.remove(service.key);
             }
         }
-        changedServices.clear();
-        catalog = catalog.withServices(changed);
+        // New sets, since iterating over one that has been large stays slow.
+        changedInstances = new HashSet<>();
+        changedServices = new HashSet<>();
+        catalog =
+                new Catalog(namespaces, nodes, nodes == catalog.nodes() ? catalog.nodesRevision() : revision, revision);
         return catalog;
     }
 
-    private ServiceCatalog.ServiceEntry entry(
-            String service, NodeAvailability availability, ServiceCatalog.ServiceEntry before) {
-        Map<String, ServiceRow> rows = rowsByService.get(service);
-        if (rows == null) {
-            return ServiceCatalog.ServiceEntry.NONE;
-        }
-        Map<ServiceCatalog.InstanceEntry, ServiceCatalog.InstanceEntry> old = new HashMap<>();
-        before.instances().forEach(entry -> old.put(entry, entry));
-        List<ServiceCatalog.InstanceEntry> all = new ArrayList<>(rows.size());
-        for (ServiceRow row : rows.values()) {
-            ServiceCatalog.InstanceEntry entry = new ServiceCatalog.InstanceEntry(
-                    row.instance().withStanding(standing(row, availability)), row.callable());
-            all.add(old.getOrDefault(entry, entry));
-        }
-        List<ServiceCatalog.InstanceEntry> instances = List.copyOf(all);
-        return new ServiceCatalog.ServiceEntry(
-                name(rows.values()),
-                instances,
-                InstanceSelector.select(instances, options.filter(service), options.includeUnhealthy()));
+    private static Catalog.Namespace with(Catalog.Namespace namespace, Service service, long revision) {
+        String name = service.key.name();
+        List<CatalogRow> rows = List.copyOf(service.rows.values());
+        boolean sameList =
+                namesAndTags(rows).equals(namesAndTags(namespace.service(name).instances()));
+        return new Catalog.Namespace(
+                namespace.services().with(name, rows.isEmpty() ? null : new Catalog.Service(rows, revision)),
+                sameList ? namespace.listRevision() : revision);
     }
 
-    /**
-     * Returns the first spelling in natural order. Logs names that differ in more than case, since they may belong to
-     * two applications.
-     */
-    private String name(Collection<ServiceRow> rows) {
-        String first = rows.stream()
-                .map(row -> row.instance().getServiceId())
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
-        rows.stream()
-                .map(row -> row.instance().getServiceId())
-                .filter(name -> !name.equalsIgnoreCase(first))
-                .findFirst()
-                .ifPresent(other -> warnings.logEquivalentNames(first, other));
-        return first;
-    }
-
-    private Standing standing(ServiceRow row, NodeAvailability availability) {
-        CorrosionServiceInstance instance = row.instance();
-        if (!(row.unhealthy() || ServiceStatus.UP.name().equals(instance.getStatus())) || critical.contains(row.id())) {
-            return Standing.OUT;
-        }
-        if (CatalogTables.CLIENT.equals(row.source()) && !availability.byId().containsKey(instance.getNodeId())) {
-            return Standing.KEPT; // its agent may have been replaced before this node joined
-        }
-        Standing ofNode = availability.standing(instance.getNodeId(), row.nodeStarted(), row.ofClient());
-        return row.unhealthy() && ofNode != Standing.OUT ? Standing.KEPT : ofNode;
+    private static Set<List<String>> namesAndTags(List<CatalogRow> rows) {
+        return rows.stream().map(row -> List.of(row.service(), row.tags())).collect(Collectors.toSet());
     }
 }

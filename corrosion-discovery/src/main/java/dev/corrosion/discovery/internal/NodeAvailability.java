@@ -1,6 +1,7 @@
-package dev.corrosion.discovery;
+package dev.corrosion.discovery.internal;
 
 import dev.corrosion.Row;
+import dev.corrosion.discovery.Standing;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -15,18 +16,21 @@ import org.jspecify.annotations.Nullable;
  * @param unknownNodes standing of nodes that membership does not know: {@link Standing#KEPT} while this node is alone,
  *     else {@link Standing#OUT}, since other members would have reported them
  */
-record NodeAvailability(Map<String, Node> byId, Standing unknownNodes) {
+public record NodeAvailability(Map<String, Node> byId, Standing unknownNodes) {
 
-    static final String QUERY = "SELECT id, state, started_at, since FROM corrosion_members";
+    /** Nodes that went down within this many milliseconds of each other count as lost together. */
+    public static final long LOST_TOGETHER_MILLIS = 60_000;
+
+    public static final String QUERY = "SELECT id, state, started_at, since FROM corrosion_members";
 
     /**
      * Standing and start time of a node.
      *
      * @param hasLeft whether it was stopped in order
      */
-    record Node(Standing standing, long startedAt, boolean hasLeft) {}
+    public record Node(Standing standing, long startedAt, boolean hasLeft) {}
 
-    static NodeAvailability of(List<Row> members) {
+    public static NodeAvailability of(List<Row> members) {
         long[] downSince = members.stream()
                 .filter(row -> "DOWN".equals(row.getString("state")))
                 .mapToLong(row -> row.getLong("since"))
@@ -57,7 +61,7 @@ record NodeAvailability(Map<String, Node> byId, Standing unknownNodes) {
      *
      * @param ofClient whether another process registered them that uses the node as its agent
      */
-    Standing standing(String nodeId, @Nullable Object nodeStarted, boolean ofClient) {
+    public Standing standing(String nodeId, @Nullable Object nodeStarted, boolean ofClient) {
         Node node = byId.get(nodeId);
         if (node == null) {
             return unknownNodes;
@@ -82,8 +86,8 @@ record NodeAvailability(Map<String, Node> byId, Standing unknownNodes) {
     }
 
     private static int countLostWithin(long since, long[] downSince) {
-        return countBelow(since + CatalogTables.LOST_TOGETHER_MILLIS + 1, downSince)
-                - countBelow(since - CatalogTables.LOST_TOGETHER_MILLIS, downSince);
+        return countBelow(since + LOST_TOGETHER_MILLIS + 1, downSince)
+                - countBelow(since - LOST_TOGETHER_MILLIS, downSince);
     }
 
     /** Returns the number of values less than the bound. */

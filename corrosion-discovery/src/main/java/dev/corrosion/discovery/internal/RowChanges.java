@@ -1,5 +1,6 @@
-package dev.corrosion.discovery;
+package dev.corrosion.discovery.internal;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
@@ -7,7 +8,9 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.SynchronousSink;
 
@@ -15,8 +18,9 @@ import reactor.core.publisher.SynchronousSink;
  * Changes of a query's result between two states of the database.
  *
  * @param complete whether {@code changes} is the complete result
+ * @param versions for some actors, a version that is part of the later state
  */
-record RowChanges(boolean complete, List<RowChange> changes) {
+record RowChanges(boolean complete, List<RowChange> changes, Map<ActorId, Long> versions) {
 
     /** A row that was added or updated, or deleted if not {@code exists}. */
     record RowChange(boolean exists, Row row) {}
@@ -24,7 +28,7 @@ record RowChanges(boolean complete, List<RowChange> changes) {
     /** Wraps the complete result of a query. */
     static RowChanges ofCompleteResult(List<Row> rows) {
         return new RowChanges(
-                true, rows.stream().map(row -> new RowChange(true, row)).toList());
+                true, rows.stream().map(row -> new RowChange(true, row)).toList(), Map.of());
     }
 
     /** Emits the complete result, then its changes. Completes when the node stops. */
@@ -49,15 +53,21 @@ record RowChanges(boolean complete, List<RowChange> changes) {
 
     private static final class Collector {
 
-        private final List<RowChange> changes = new ArrayList<>();
+        private List<RowChange> changes = new ArrayList<>();
+        private Map<ActorId, Long> versions = new HashMap<>();
 
         void handle(SubscriptionEvent event, SynchronousSink<RowChanges> out) {
             if (event instanceof SubscriptionEvent.RowSnapshot snapshot) {
                 changes.add(new RowChange(true, snapshot.row()));
-            } else if (event instanceof SubscriptionEvent.EndOfQuery) {
+            } else if (event instanceof SubscriptionEvent.EndOfQuery end) {
+                versions.putAll(end.versions());
                 emitChanges(true, out);
             } else if (event instanceof SubscriptionEvent.RowChange change) {
                 changes.add(new RowChange(change.type() != SubscriptionEvent.Type.DELETE, change.row()));
+                ActorId actor = change.actor();
+                if (actor != null) {
+                    versions.merge(actor, change.version(), Math::max);
+                }
                 if (change.last()) {
                     emitChanges(false, out);
                 }
@@ -65,8 +75,9 @@ record RowChanges(boolean complete, List<RowChange> changes) {
         }
 
         private void emitChanges(boolean complete, SynchronousSink<RowChanges> out) {
-            out.next(new RowChanges(complete, List.copyOf(changes)));
-            changes.clear();
+            out.next(new RowChanges(complete, changes, versions));
+            changes = new ArrayList<>();
+            versions = new HashMap<>();
         }
     }
 }

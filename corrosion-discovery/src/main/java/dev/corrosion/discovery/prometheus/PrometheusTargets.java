@@ -4,14 +4,20 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.ServiceName;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.CatalogReader;
+import dev.corrosion.discovery.consul.CatalogSource;
+import dev.corrosion.discovery.internal.CatalogView;
+import dev.corrosion.discovery.internal.LiveCatalog;
+import dev.corrosion.discovery.internal.LookupMemory;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.springframework.boot.json.JsonWriter;
+import java.util.stream.Stream;
 
 /** {@code GET /v1/prometheus/targets}: all instances in the form that Prometheus' {@code http_sd_configs} reads. */
 public final class PrometheusTargets implements ApiExtension {
@@ -24,14 +30,27 @@ public final class PrometheusTargets implements ApiExtension {
     private static final String HEALTHY = "healthy";
     private static final Set<String> PARAMETERS = Set.of(SERVICE, TAG, HEALTHY);
 
-    private static final JsonWriter<Object> JSON = JsonWriter.standard();
-
-    private final CatalogReader catalog;
+    private final Supplier<CatalogSource> catalog;
     private final String namespace;
 
-    /** @param namespace namespace whose services are returned */
+    /**
+     * Creates the endpoint, which reads the database for each request.
+     *
+     * @param namespace namespace whose services are returned
+     */
     public PrometheusTargets(Corrosion corrosion, String namespace) {
-        this.catalog = new CatalogReader(corrosion);
+        this.catalog = () -> new CatalogReader(corrosion);
+        this.namespace = namespace;
+    }
+
+    /** For the auto-configuration, whose beans share one catalogue; not part of the API. */
+    public PrometheusTargets(String namespace, LiveCatalog catalog) {
+        this.catalog = () -> {
+            if (catalog.latest() == null) {
+                catalog.whenLoaded().onErrorComplete().block();
+            }
+            return new CatalogView(catalog.current());
+        };
         this.namespace = namespace;
     }
 
@@ -60,24 +79,30 @@ public final class PrometheusTargets implements ApiExtension {
         List<String> services = call.parameters().getOrDefault(SERVICE, List.of());
         List<String> tags = call.parameters().getOrDefault(TAG, List.of());
         boolean onlyHealthy = flag(call.query().getOrDefault(HEALTHY, "false"));
-        List<Target> selected = catalog.instances(namespace).stream()
-                .filter(instance -> services.isEmpty()
-                        || services.stream().anyMatch(name -> ServiceName.same(name, instance.service())))
-                .filter(instance -> tags.stream().allMatch(tag -> hasTag(instance, tag)))
-                .filter(instance -> !onlyHealthy || instance.chosen())
-                .map(Target::of)
-                .filter(Target::hasAddress)
-                .toList();
+        Set<String> names = services.stream().map(ServiceName::normalize).collect(Collectors.toSet());
+        Predicate<Instance> wanted =
+                instance -> (names.isEmpty() || names.contains(ServiceName.normalize(instance.service())))
+                        && tags.stream().allMatch(tag -> hasTag(instance, tag))
+                        && (!onlyHealthy || instance.chosen());
+        CatalogSource source = catalog.get();
+        try (LookupMemory.Lease memory = LookupMemory.SHARED.lease()) {
+            memory.reserveLarge();
+            byte[] json = memory.encode(LookupMemory.array(targets(source.instances(namespace), wanted)));
+            return new ApiResponse(OK, ApiResponse.json(OK, "").headers(), new ApiResponse.Content(json));
+        }
+    }
+
+    private static Stream<Map<String, Object>> targets(List<Instance> instances, Predicate<Instance> wanted) {
+        Supplier<Stream<Target>> selected =
+                () -> instances.stream().filter(wanted).map(Target::of).filter(Target::hasAddress);
         // An application and its management server have the same metrics, which must not be counted twice.
-        Set<String> servers = selected.stream()
+        Set<String> servers = selected.get()
                 .filter(Target::replacesItsApplication)
                 .map(Target::address)
                 .collect(Collectors.toSet());
-        List<Map<String, Object>> targets = selected.stream()
+        return selected.get()
                 .filter(target -> target.replacesItsApplication() || !servers.contains(target.address()))
-                .map(Target::toJson)
-                .toList();
-        return ApiResponse.json(OK, JSON.writeToString(targets));
+                .map(Target::toJson);
     }
 
     private static boolean hasTag(Instance instance, String tag) {

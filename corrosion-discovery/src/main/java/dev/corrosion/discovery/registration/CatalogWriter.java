@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.AcknowledgedWrite;
 import dev.corrosion.Acknowledgement;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
@@ -7,6 +8,7 @@ import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.TableUpdate;
+import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.CatalogTables;
 import java.time.Clock;
@@ -15,9 +17,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -107,18 +111,19 @@ final class CatalogWriter {
 
     /**
      * Inserts or updates the row of an instance. Reads the node's start time each time, since a restarted context uses
-     * the node's next run.
+     * the node's next run. Returns the transaction, if there was one.
      */
-    void put(CorrosionRegistration registration, HealthReport report) {
-        put(corrosion, registration, report, () -> true);
+    Optional<WriteResult> put(CorrosionRegistration registration, HealthReport report) {
+        return put(corrosion, registration, report, () -> true);
     }
 
     /** Like {@link #put}, unless a later run of this node has deleted the row. Returns whether it has written. */
     boolean restore(CorrosionRegistration registration, HealthReport report, long started) {
-        return put(impatient, registration, report, () -> machineRowState(started) != MachineRowState.NEWER);
+        return put(impatient, registration, report, () -> machineRowState(started) != MachineRowState.NEWER)
+                .isPresent();
     }
 
-    private boolean put(
+    private Optional<WriteResult> put(
             Corrosion target, CorrosionRegistration registration, HealthReport report, BooleanSupplier permitted) {
         NodeStatus node = target.status();
         Map<String, Object> columns = new LinkedHashMap<>();
@@ -148,8 +153,8 @@ final class CatalogWriter {
     /**
      * Deletes the rows of instances, and waits until all present members have persisted that or the timeout expires.
      */
-    DeregistrationResult remove(List<String> instanceIds, Duration timeout) {
-        return writeAndAwaitAcknowledgement(owned(instanceIds).map(OwnedRow::deletion), timeout);
+    DeregistrationResult remove(List<String> instanceIds, Duration timeout, Consumer<WriteResult> written) {
+        return writeAndAwaitAcknowledgement(owned(instanceIds).map(OwnedRow::deletion), timeout, written);
     }
 
     /** Forgets an instance whose row was removed, and which has not been registered again. */
@@ -163,26 +168,25 @@ final class CatalogWriter {
     /** Sets the status of instances instead of deleting their rows, and waits as {@link #remove} does. */
     DeregistrationResult deactivate(List<String> instanceIds, HealthReport last, Duration timeout) {
         return writeAndAwaitAcknowledgement(
-                owned(instanceIds).map(row -> row.statusUpdate(last, clock.millis())), timeout);
+                owned(instanceIds).map(row -> row.statusUpdate(last, clock.millis())), timeout, written -> {});
     }
 
     private Stream<OwnedRow> owned(List<String> instanceIds) {
         return instanceIds.stream().map(rows::get).filter(Objects::nonNull);
     }
 
-    private DeregistrationResult writeAndAwaitAcknowledgement(Stream<Statement> statements, Duration timeout) {
+    private DeregistrationResult writeAndAwaitAcknowledgement(
+            Stream<Statement> statements, Duration timeout, Consumer<WriteResult> written) {
         Statement[] all = statements.toArray(Statement[]::new);
         int otherMembers = (int)
                 impatient.status().members().stream().filter(Member::isPresent).count();
         if (otherMembers == 0 || otherMembers > MAX_ACKNOWLEDGEMENTS || timeout.toMillis() < 1) {
-            impatient.write(all);
+            written.accept(impatient.write(all));
             return otherMembers == 0 ? DeregistrationResult.NO_MEMBERS : DeregistrationResult.NOT_REQUESTED;
         }
-        return impatient
-                        .write(new Acknowledgement(otherMembers, 1, timeout), all)
-                        .sufficient()
-                ? DeregistrationResult.ACKNOWLEDGED
-                : DeregistrationResult.NOT_ACKNOWLEDGED;
+        AcknowledgedWrite write = impatient.write(new Acknowledgement(otherMembers, 1, timeout), all);
+        written.accept(write.result());
+        return write.sufficient() ? DeregistrationResult.ACKNOWLEDGED : DeregistrationResult.NOT_ACKNOWLEDGED;
     }
 
     /** Whether the other members know that instances were deregistered. */

@@ -2,8 +2,10 @@ package dev.corrosion.discovery.registration;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
+import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.ServiceStatus;
+import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.discovery.registration.CatalogWriter.DeregistrationResult;
 import java.time.Clock;
 import java.time.Duration;
@@ -14,7 +16,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +45,8 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     private static final HealthReport RETIRED =
             new HealthReport(ServiceStatus.DOWN, "stopped or not ready for traffic");
 
+    private static final Duration LOOKUP_PATIENCE = Duration.ofSeconds(1);
+
     private final CatalogWriter writer;
 
     private final String nodeShortId;
@@ -59,6 +65,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     private final Set<String> removedLater = new HashSet<>();
 
     private @Nullable Disposable restorer;
+    private volatile @Nullable LiveCatalog catalog;
 
     /** Creates the registry and deletes the rows of an earlier run of this node. */
     public CorrosionServiceRegistry(Corrosion corrosion, Machine machine) {
@@ -91,13 +98,30 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
      */
     @Override
     public void register(@Nullable CorrosionRegistration registration) {
-        register(Objects.requireNonNull(registration, "registration"), HealthReport.UP);
+        CorrosionRegistration given = Objects.requireNonNull(registration, "registration");
+        register(given, HealthReport.UP).ifPresent(write -> awaitLookups(given, write));
     }
 
-    synchronized void register(CorrosionRegistration registration, HealthReport health) {
+    /**
+     * Makes {@link #register}, {@link #deregister} and {@link #setStatus} return only when lookups in a catalogue show their
+     * change. For the auto-configuration; not part of the API.
+     */
+    public void readOwnWritesIn(LiveCatalog lookups) {
+        catalog = lookups;
+    }
+
+    /** Joins a future, since Reactor refuses to block on some threads from which applications call. */
+    private void awaitLookups(CorrosionRegistration registration, WriteResult write) {
+        LiveCatalog lookups = catalog;
+        if (lookups != null && lookups.covers(registration.getNamespace())) {
+            lookups.whenApplied(write).take(LOOKUP_PATIENCE).toFuture().join();
+        }
+    }
+
+    synchronized Optional<WriteResult> register(CorrosionRegistration registration, HealthReport health) {
         String id = registration.getInstanceId();
         HealthReport effectiveReport = effectiveReport(registration, health);
-        writer.put(registration, effectiveReport);
+        Optional<WriteResult> written = writer.put(registration, effectiveReport);
         registered.put(id, new Entry(registration, health, effectiveReport));
         temporarilyDeregistered.remove(id);
         suspended.remove(id);
@@ -106,14 +130,17 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
             restorer = RegistrationRestorer.start(this);
         }
         log.info("Registered {} as {}", registration, effectiveReport.status());
+        return written;
     }
 
     /** Removes an instance and the status that was set for it. Has no effect if it is not registered. */
     @Override
     public void deregister(@Nullable CorrosionRegistration registration) {
         CorrosionRegistration given = Objects.requireNonNull(registration, "registration");
-        deregisterAll(List.of(given), false, Duration.ZERO);
+        List<WriteResult> written = new ArrayList<>();
+        deregisterAll(List.of(given), false, Duration.ZERO, written::add);
         forget(given.getInstanceId());
+        written.forEach(write -> awaitLookups(given, write));
     }
 
     private synchronized void forget(String id) {
@@ -130,6 +157,14 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
      * @param timeout maximum time to wait
      */
     DeregistrationResult deregisterAll(List<CorrosionRegistration> registrations, boolean keepRows, Duration timeout) {
+        return deregisterAll(registrations, keepRows, timeout, written -> {});
+    }
+
+    private DeregistrationResult deregisterAll(
+            List<CorrosionRegistration> registrations,
+            boolean keepRows,
+            Duration timeout,
+            Consumer<WriteResult> written) {
         Map<String, Entry> removed = removeEntries(registrations);
         if (removed.isEmpty()) {
             return DeregistrationResult.NO_MEMBERS;
@@ -141,7 +176,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         }
         try {
             DeregistrationResult result =
-                    keepRows ? writer.deactivate(ids, RETIRED, timeout) : writer.remove(ids, timeout);
+                    keepRows ? writer.deactivate(ids, RETIRED, timeout) : writer.remove(ids, timeout, written);
             if (!keepRows) {
                 release(ids);
             }
@@ -246,7 +281,11 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
      * @throws IllegalStateException if the instance is not registered
      */
     @Override
-    public synchronized void setStatus(CorrosionRegistration registration, String status) {
+    public void setStatus(CorrosionRegistration registration, String status) {
+        override(registration, status).ifPresent(write -> awaitLookups(registration, write));
+    }
+
+    private synchronized Optional<WriteResult> override(CorrosionRegistration registration, String status) {
         ServiceStatus wanted = CANCEL_OVERRIDE.equalsIgnoreCase(status) ? null : ServiceStatus.parse(status);
         String id = registration.getInstanceId();
         Entry entry = registered.get(id);
@@ -255,9 +294,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         }
         ServiceStatus before = wanted == null ? overrides.remove(id) : overrides.put(id, wanted);
         try {
-            if (entry != null) {
-                write(id, entry);
-            }
+            return entry == null ? Optional.empty() : write(id, entry);
         } catch (RuntimeException e) {
             if (before == null) {
                 overrides.remove(id);
@@ -284,13 +321,15 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         }
     }
 
-    private void write(String id, Entry entry) {
+    private Optional<WriteResult> write(String id, Entry entry) {
         HealthReport effectiveReport = effectiveReport(entry.registration(), entry.health());
-        if (!effectiveReport.equals(entry.written())) {
-            writer.put(entry.registration(), effectiveReport);
-            registered.put(id, new Entry(entry.registration(), entry.health(), effectiveReport));
-            log.info("Status of {} changed to {} {}", id, effectiveReport.status(), effectiveReport.detail());
+        if (effectiveReport.equals(entry.written())) {
+            return Optional.empty();
         }
+        Optional<WriteResult> written = writer.put(entry.registration(), effectiveReport);
+        registered.put(id, new Entry(entry.registration(), entry.health(), effectiveReport));
+        log.info("Status of {} changed to {} {}", id, effectiveReport.status(), effectiveReport.detail());
+        return written;
     }
 
     private HealthReport effectiveReport(CorrosionRegistration registration, HealthReport health) {
@@ -345,7 +384,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     /** Must not wait for an agent, since the shutdown needs the lock. */
     private void writeDifferences() {
         if (!removedLater.isEmpty()) {
-            writer.remove(List.copyOf(removedLater), Duration.ZERO);
+            writer.remove(List.copyOf(removedLater), Duration.ZERO, written -> {});
             release(List.copyOf(removedLater));
             removedLater.clear();
         }

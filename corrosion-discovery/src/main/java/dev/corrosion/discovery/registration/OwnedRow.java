@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.InstanceKey;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -55,11 +57,11 @@ final class OwnedRow {
     }
 
     /**
-     * Makes the table have exactly one row of this instance, with these columns. Returns whether it has written.
+     * Makes the table have exactly one row of this instance, with these columns. Returns the transaction, if there was one.
      *
      * @param permitted asked after a difference was found, so that it sees the transaction that caused it
      */
-    boolean write(Corrosion corrosion, Map<String, Object> columns, long now, BooleanSupplier permitted) {
+    Optional<WriteResult> write(Corrosion corrosion, Map<String, Object> columns, long now, BooleanSupplier permitted) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             Map<String, Row> rows = read(corrosion);
             if (mustMove(rows, columns)) {
@@ -69,10 +71,10 @@ final class OwnedRow {
             List<String> obsolete =
                     formerKeys.stream().filter(rows::containsKey).toList();
             if (row != null && obsolete.isEmpty() && matches(row, columns, columns.keySet().stream())) {
-                return false;
+                return Optional.empty();
             }
             if (!permitted.getAsBoolean()) {
-                return false;
+                return Optional.empty();
             }
             if (corrosion instanceof CorrosionClient client) {
                 client.onDisconnect(instanceId, deletion());
@@ -80,9 +82,10 @@ final class OwnedRow {
             boolean first = sent.isEmpty();
             sent = columns;
             Statement upsert = upsert(columns, now, !first);
-            if (corrosion.write(upsert, deletion(obsolete)).rowsAffectedBy().get(0) > 0) {
+            WriteResult result = corrosion.write(upsert, deletion(obsolete));
+            if (result.rowsAffectedBy().get(0) > 0) {
                 formerKeys.removeAll(obsolete);
-                return true;
+                return Optional.of(result);
             }
             sent = Map.of();
         }

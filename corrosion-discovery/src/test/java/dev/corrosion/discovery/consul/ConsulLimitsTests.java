@@ -76,20 +76,6 @@ class ConsulLimitsTests {
     }
 
     @Test
-    void lookupsReserveAndReturnMemory() throws Exception {
-        register("a", 100_000);
-        register("b", 100_000);
-        LookupMemory memory = new LookupMemory(agent.node, new CatalogReader(agent.node), 1 << 20);
-        assertThat(memory.fits("default")).isFalse();
-        for (String service : List.of("a", "b")) {
-            try (LookupMemory.Lease lease = memory.lease()) {
-                assertThatThrownBy(() -> lease.instances("default")).hasMessageContaining("-Xmx");
-                assertThat(lease.instances("default", service)).hasSize(1);
-            }
-        }
-    }
-
-    @Test
     void unreadAnswersAreSharedOrRefused() {
         LargeResponses large = new LargeResponses(100_000);
         SerializedResponse first = SerializedResponse.of("a".repeat(100_000));

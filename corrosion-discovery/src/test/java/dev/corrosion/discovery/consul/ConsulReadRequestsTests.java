@@ -61,6 +61,7 @@ class ConsulReadRequestsTests {
         // Spring applications store these values in columns.
         agent.node.write(Statement.of("INSERT INTO services (instance_id, service, host, port, secure, zone, version,"
                 + " service_group, status) VALUES ('a', 'jvm', '10.0.0.9', 8443, 1, 'z2', '2.0', 'g', 'UP')"));
+        agent.awaitLookups();
         String metadata = "{secure: 'true', zone: z2, version: '2.0', group: g}";
         assertResponse("/v1/health/service/jvm", "[{Service: {Meta: " + metadata + "}}]");
         assertResponse("/v1/catalog/service/jvm", "[{ServiceMeta: " + metadata + "}]");
@@ -153,6 +154,7 @@ class ConsulReadRequestsTests {
     void toleratesInvalidRows() throws Exception {
         agent.node.write(Statement.of("INSERT INTO services (instance_id, service, host, port, tags, metadata, status)"
                 + " VALUES ('odd', 'web', '', 'many', 'none', '[', 'UP')"));
+        agent.awaitLookups();
         assertResponse("/v1/catalog/services", "{web: [blue, v1]}");
         assertThat(agent.get("/v1/health/service/web").body()).contains("\"ID\":\"odd\"", "\"ID\":\"web-1@");
         assertThat(agent.get("/v1/health/service/web?passing").body()).doesNotContain("odd");

@@ -180,7 +180,7 @@ class RegistrationOwnerTests {
         agent.close();
         agent = new TestConsulAgent(
                 directory, node -> Stream.of(meanwhile).forEach(sql -> node.write(Statement.of(sql))));
-        agent.registry.published().block();
+        agent.awaitLookups();
     }
 
     private List<String> column(String sql) {

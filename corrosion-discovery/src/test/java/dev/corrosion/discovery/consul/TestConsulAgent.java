@@ -1,9 +1,14 @@
 package dev.corrosion.discovery.consul;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
+import dev.corrosion.discovery.internal.CatalogView;
+import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.AccessToken.Scope;
 import dev.corrosion.http.HttpApi;
@@ -19,6 +24,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +39,7 @@ final class TestConsulAgent implements AutoCloseable {
     final Corrosion node;
     final ForeignRegistry registry;
     final ConsulAgentApi api;
+    private final LiveCatalog catalog;
     private final HttpApi httpApi;
     private final HttpServer server;
     private final HttpClient client = HttpClient.newHttpClient();
@@ -58,7 +65,8 @@ final class TestConsulAgent implements AutoCloseable {
                         new AccessToken("reader", READER, Set.of(Scope.READ), Set.of())),
                 true,
                 HttpApiLimits.DEFAULT);
-        api = new ConsulAgentApi(node, registry, "default");
+        catalog = LiveCatalog.complete(node);
+        api = new ConsulAgentApi(node, registry, "default", ConsulAgentApi.DEFAULT_DATACENTER, catalog);
         httpApi = new HttpApi(node, options, List.of(api));
         server = HttpServer.start(httpApi, HttpServerOptions.of("127.0.0.1", 0));
     }
@@ -68,11 +76,26 @@ final class TestConsulAgent implements AutoCloseable {
         return id + "@" + node.actorId().shortId();
     }
 
-    /** Also waits for the rows, which on a busy machine may be written after the answer. */
+    /** Also waits for lookups to show the change, which on a busy machine may be after the answer. */
     HttpResponse<String> put(String path, String body) throws Exception {
         HttpResponse<String> response = send("PUT", path, body, SECRET);
-        registry.published().block();
+        awaitLookups();
         return response;
+    }
+
+    /** Waits until the catalogue in memory has what is registered, and what is in the tables. */
+    void awaitLookups() {
+        registry.published().block();
+        CatalogReader tables = new CatalogReader(node);
+        await().pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(2))
+                .pollInSameThread()
+                .until(() -> {
+                    CatalogView memory = new CatalogView(catalog.current());
+                    return node.query(Statement.of("SELECT namespace FROM services UNION SELECT 'default'")).stream()
+                            .map(row -> String.valueOf(row.get(0)))
+                            .allMatch(namespace -> memory.instances(namespace).equals(tables.instances(namespace)));
+                });
     }
 
     HttpResponse<String> get(String path) throws Exception {
@@ -109,6 +132,7 @@ final class TestConsulAgent implements AutoCloseable {
         server.close();
         httpApi.close();
         registry.stop();
+        catalog.close();
         node.close();
     }
 }

@@ -1,8 +1,9 @@
-package dev.corrosion.discovery;
+package dev.corrosion.discovery.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Row;
+import dev.corrosion.discovery.Standing;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -67,7 +67,7 @@ class DeregistrationAcknowledgementTests {
                             .build(),
                     HealthReport.UP);
         }
-        return writer.remove(ids, DELAY);
+        return writer.remove(ids, DELAY, written -> {});
     }
 
     private void mockAcknowledgement(boolean sufficient) {

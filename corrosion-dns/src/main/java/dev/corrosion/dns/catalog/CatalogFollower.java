@@ -97,13 +97,11 @@ public final class CatalogFollower implements AutoCloseable {
     private void updateServices(Map<String, CatalogService> services) {
         updater.services(services);
         hasServices = true;
-        hosts.need(updater.hostNames());
     }
 
     private void updateNodes(List<Row> rows) {
         updater.nodes(rows.stream().map(CatalogFollower::node).toList());
         hasNodes = true;
-        hosts.need(updater.hostNames());
     }
 
     private ZoneUpdater updater() {

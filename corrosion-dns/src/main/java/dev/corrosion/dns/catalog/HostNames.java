@@ -61,14 +61,19 @@ final class HostNames implements HostLookup, AutoCloseable {
         return addresses.getOrDefault(host, List.of());
     }
 
-    /** Looks up the names that are needed now and have no address yet, and forgets the others. */
-    void need(Set<String> hosts) {
-        addresses.keySet().retainAll(hosts);
-        hosts.stream().filter(host -> !addresses.containsKey(host)).forEach(this::lookUp);
+    @Override
+    public void need(String host) {
+        lookUp(host);
     }
 
-    /** Looks up names again, whose addresses may have changed. */
+    @Override
+    public void release(String host) {
+        addresses.remove(host);
+    }
+
+    /** Looks up the needed names again, whose addresses may have changed, and forgets late answers for others. */
     void refresh(Set<String> hosts) {
+        addresses.keySet().retainAll(hosts);
         hosts.forEach(this::lookUp);
     }
 

@@ -33,7 +33,7 @@ public final class Zone {
     private final ReverseNames reverse;
 
     /**
-     * @param services services by normalized name
+     * @param services services by normalized name; immutable
      * @param nodes nodes by normalized name
      * @param nodesById nodes by ID
      * @param serial changes with the content
@@ -48,7 +48,7 @@ public final class Zone {
         this.encoder = new RecordEncoder(options.ttl());
         this.domain = List.of(options.domain().split("\\.", -1));
         this.domainBytes = RecordEncoder.name(options.domain()).length;
-        this.services = Map.copyOf(services);
+        this.services = services;
         this.nodes = Map.copyOf(nodes);
         this.nodesById = Map.copyOf(nodesById);
         this.authority = encoder.authority(

@@ -2,11 +2,14 @@ package dev.corrosion.dns.zone;
 
 import dev.corrosion.discovery.CatalogService;
 import dev.corrosion.discovery.ServiceName;
+import dev.corrosion.discovery.internal.SnapshotMap;
 import java.time.Clock;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -19,11 +22,19 @@ import java.util.stream.Stream;
  */
 public final class ZoneUpdater {
 
+    /** Not a normalized name, which has no dot. */
+    private static final String NODES = ".nodes";
+
     private final ZoneOptions options;
     private final RecordFactory factory;
+    private final HostLookup lookup;
     private final Clock clock;
+
+    /** For each host name that is in use, the services that have it, and {@link #NODES} if nodes do. */
+    private final Map<String, Set<String>> usersByHost = new HashMap<>();
+
     private Map<String, CatalogService> services = Map.of();
-    private Map<String, ServiceRecords> serviceRecords = Map.of();
+    private SnapshotMap<ServiceRecords> serviceRecords = SnapshotMap.empty();
     private Map<String, List<Node>> nodesByName = Map.of();
     private Map<String, List<Node>> nodesById = Map.of();
     private Map<String, NodeRecords> nodeRecords = Map.of();
@@ -34,6 +45,7 @@ public final class ZoneUpdater {
     public ZoneUpdater(ZoneOptions options, HostLookup lookup, Clock clock) {
         this.options = options;
         this.factory = new RecordFactory(new RecordEncoder(options.ttl()), options.domain(), lookup);
+        this.lookup = lookup;
         this.clock = clock;
         this.zone = new Zone(options, Map.of(), Map.of(), Map.of(), serial());
     }
@@ -48,20 +60,37 @@ public final class ZoneUpdater {
      *
      * @param changed all services by normalized name; those that did not change are the same objects as before
      */
-    @SuppressWarnings("ReferenceEquality") // see above
     public synchronized void services(Map<String, CatalogService> changed) {
-        Map<String, ServiceRecords> next = new HashMap<>();
-        changed.forEach((name, service) -> {
+        for (String name : SnapshotMap.changedKeys(services, changed)) {
             ServiceRecords before = serviceRecords.get(name);
-            next.put(
+            CatalogService service = changed.get(name);
+            ServiceRecords now = service == null
+                    ? null
+                    : factory.service(service, before == null ? new IdentityHashMap<>() : before.endpoints());
+            serviceRecords = serviceRecords.with(name, now);
+            useHosts(
                     name,
-                    before != null && services.get(name) == service
-                            ? before
-                            : factory.service(service, before == null ? new IdentityHashMap<>() : before.endpoints()));
-        });
+                    names(Stream.ofNullable(before).map(ServiceRecords::hosts)),
+                    names(Stream.ofNullable(now).map(ServiceRecords::hosts)));
+        }
         services = changed;
-        serviceRecords = next;
         publish();
+    }
+
+    private void useHosts(String user, Set<String> before, Set<String> now) {
+        for (String host : now) {
+            Set<String> users = usersByHost.computeIfAbsent(host, first -> new HashSet<>());
+            if (users.add(user) && users.size() == 1) {
+                lookup.need(host);
+            }
+        }
+        for (String host : before) {
+            Set<String> users = Objects.requireNonNull(usersByHost.get(host));
+            if (!now.contains(host) && users.remove(user) && users.isEmpty()) {
+                usersByHost.remove(host);
+                lookup.release(host);
+            }
+        }
     }
 
     /** Takes over the nodes. */
@@ -69,13 +98,16 @@ public final class ZoneUpdater {
         nodesByName = all.stream().collect(Collectors.groupingBy(node -> ServiceName.normalize(node.name())));
         nodesById = all.stream().collect(Collectors.groupingBy(Node::id));
         nodeRecords = prepare(nodesByName);
+        Set<String> before = names(nodeRecordsById.values().stream().map(NodeRecords::hosts));
         nodeRecordsById = prepare(nodesById);
+        useHosts(NODES, before, names(nodeRecordsById.values().stream().map(NodeRecords::hosts)));
         publish();
     }
 
     private Map<String, NodeRecords> prepare(Map<String, List<Node>> nodes) {
         return nodes.entrySet().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, entry -> factory.nodes(mostReachable(entry.getValue()))));
+                .collect(Collectors.toUnmodifiableMap(
+                        Map.Entry::getKey, entry -> factory.nodes(mostReachable(entry.getValue()))));
     }
 
     private static List<Node> mostReachable(List<Node> nodes) {
@@ -85,11 +117,12 @@ public final class ZoneUpdater {
 
     /** Takes over new addresses of a host name. */
     public synchronized void hostChanged(String host) {
-        serviceRecords = replace(
-                serviceRecords,
-                records -> records.hosts().containsKey(host),
-                services,
-                service -> factory.service(service, new IdentityHashMap<>()));
+        for (String name : usersByHost.getOrDefault(host, Set.of())) {
+            CatalogService service = services.get(name);
+            if (service != null) {
+                serviceRecords = serviceRecords.with(name, factory.service(service, new IdentityHashMap<>()));
+            }
+        }
         nodeRecords = replace(
                 nodeRecords,
                 records -> records.hosts().containsKey(host),
@@ -108,7 +141,7 @@ public final class ZoneUpdater {
             S source = sources.get(name);
             return source != null && affected.test(records) ? preparation.apply(source) : records;
         });
-        return result;
+        return Map.copyOf(result);
     }
 
     private void publish() {
@@ -121,10 +154,11 @@ public final class ZoneUpdater {
 
     /** Returns the host names whose addresses are needed. */
     public synchronized Set<String> hostNames() {
-        return Stream.concat(
-                        serviceRecords.values().stream().map(ServiceRecords::hosts),
-                        nodeRecordsById.values().stream().map(NodeRecords::hosts))
-                .flatMap(hosts -> hosts.entrySet().stream())
+        return Set.copyOf(usersByHost.keySet());
+    }
+
+    private static Set<String> names(Stream<Map<String, Host>> hosts) {
+        return hosts.flatMap(some -> some.entrySet().stream())
                 .filter(host -> host.getValue().isName())
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());

@@ -31,7 +31,8 @@ class HostNamesTests {
     @Test
     void keepsAddressesUntilTheyChange() {
         try (HostNames hosts = new HostNames(this::resolve, changes::add)) {
-            hosts.need(Set.of("a", "b"));
+            hosts.need("a");
+            hosts.need("b");
             await().untilAsserted(() -> assertThat(lookups).containsExactlyInAnyOrder("a", "b"));
             await().untilAsserted(() -> assertThat(hosts.addresses("a")).containsExactly(new byte[] {10, 0, 0, 1}));
             assertThat(hosts.addresses("b")).isEmpty();
@@ -46,7 +47,7 @@ class HostNamesTests {
             await().untilAsserted(() -> assertThat(lookups).hasSize(4));
             assertThat(hosts.addresses("a")).as("while the resolver fails").hasSize(1);
 
-            hosts.need(Set.of("b"));
+            hosts.release("a");
             assertThat(hosts.addresses("a")).isEmpty();
         }
     }

@@ -1,0 +1,29 @@
+package dev.corrosion.discovery.autoconfigure;
+
+import dev.corrosion.Corrosion;
+import dev.corrosion.discovery.internal.LiveCatalog;
+import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** The catalogue in memory, for all auto-configurations that read it. */
+@Configuration(proxyBeanMethods = false)
+class LiveCatalogConfiguration {
+
+    /** Only a node with the HTTP API is asked for other namespaces, and for the details of checks and machines. */
+    @Bean(destroyMethod = "close")
+    @ConditionalOnLocalNode
+    @ConditionalOnClass(name = "dev.corrosion.http.ApiExtension")
+    @ConditionalOnMissingBean
+    LiveCatalog corrosionCompleteCatalog(Corrosion corrosion) {
+        return LiveCatalog.complete(corrosion);
+    }
+
+    @Bean(destroyMethod = "close")
+    @ConditionalOnMissingBean
+    LiveCatalog corrosionCatalogOfNamespace(Corrosion corrosion, CorrosionDiscoveryProperties properties) {
+        return LiveCatalog.ofNamespace(corrosion, properties.options().namespace());
+    }
+}
