@@ -75,6 +75,16 @@ final class ForeignServiceTable {
                 "SELECT " + columns + " FROM services WHERE node_id = ? AND source = ?", nodeId(), source));
     }
 
+    /** Costs less than to ask for the columns of rows that do not exist. */
+    private boolean hasRows(String id) {
+        return !corrosion
+                .query(Statement.of(
+                        "SELECT 1 FROM services WHERE instance_id = ? UNION ALL SELECT 1 FROM checks WHERE instance_id = ?",
+                        instanceId(id),
+                        instanceId(id)))
+                .isEmpty();
+    }
+
     private List<Row> rows(String table, String id) {
         return corrosion.query(Statement.of("SELECT * FROM " + table + " WHERE instance_id = ?", instanceId(id)));
     }
@@ -90,12 +100,15 @@ final class ForeignServiceTable {
         Map<String, Object> service = owned(id, wanted.service());
         service.put("node_started", started.toEpochMilli());
         service.put("source", source);
-        if (rows("services", id).stream().noneMatch(row -> has(row, service))) {
+        boolean known = hasRows(id);
+        if (!known || rows("services", id).stream().noneMatch(row -> has(row, service))) {
             service.put("registered_at", clock.millis());
             statements.add(upsert("services", service));
         }
         Map<String, Row> present = new HashMap<>();
-        rows("checks", id).forEach(row -> present.put(String.valueOf(row.get("check_id")), row));
+        if (known) {
+            rows("checks", id).forEach(row -> present.put(String.valueOf(row.get("check_id")), row));
+        }
         for (Map<String, Object> columns : wanted.checks()) {
             Map<String, Object> check = owned(id, columns);
             String checkId = String.valueOf(check.get("check_id"));
@@ -184,14 +197,17 @@ final class ForeignServiceTable {
         return rows("services", id).stream().anyMatch(row -> !source.equals(row.get("source")));
     }
 
-    /** Executes statements, if there are any, in one transaction. */
-    void write(List<Statement> statements) {
-        if (!statements.isEmpty()) {
-            WriteResult result = corrosion.write(statements.toArray(Statement[]::new));
-            if (result.version() > 0) {
-                lastWrite = result;
-            }
+    /** Executes statements, if there are any, in one transaction. Returns it if it has changed something. */
+    Optional<WriteResult> write(List<Statement> statements) {
+        if (statements.isEmpty()) {
+            return Optional.empty();
         }
+        WriteResult result = corrosion.write(statements.toArray(Statement[]::new));
+        if (result.version() == 0) {
+            return Optional.empty();
+        }
+        lastWrite = result;
+        return Optional.of(result);
     }
 
     @Nullable WriteResult lastWrite() {

@@ -38,7 +38,11 @@ public final class LocalServices {
     /** Instances as in their files. */
     private final Map<String, LocalService> services = new ConcurrentSkipListMap<>();
 
-    private final Map<String, Long> sizes = new ConcurrentSkipListMap<>();
+    private final Map<String, Long> sizes = new HashMap<>();
+
+    /** Sum of the sizes. */
+    private volatile long size;
+
     private RegistrationFiles files = RegistrationFiles.NONE;
     private boolean diskFailed;
     private volatile Owner owner = new Owner("", 0, null);
@@ -106,7 +110,7 @@ public final class LocalServices {
         return change(id, service -> {
             files.delete(service.id());
             services.remove(service.id());
-            sizes.remove(service.id());
+            resize(service.id(), 0);
             service.service().checks().forEach(check -> checks.remove(check.id()));
             changed.accept(service.id());
             log.info("Deregistered instance {}", table.instanceId(service.id()));
@@ -162,9 +166,18 @@ public final class LocalServices {
         return services.values().stream().map(this::current).toList();
     }
 
+    /** Returns the IDs of the instances with a check that does not pass. */
+    List<String> failing() {
+        return services.values().stream()
+                .filter(service -> service.service().checks().stream()
+                        .anyMatch(check -> current(check).initial() != CheckStatus.PASSING))
+                .map(LocalService::id)
+                .toList();
+    }
+
     /** Returns about how many characters all instances and checks take in an answer. */
     public long size() {
-        return sizes.values().stream().mapToLong(Long::longValue).sum();
+        return size;
     }
 
     /** Returns the address of the node. */
@@ -202,7 +215,7 @@ public final class LocalServices {
         // Earlier versions keep registrations in the tables only. If one has run meanwhile, the files are out of date.
         boolean outdated = last.isPresent() && table.writtenAfter(last.get().started());
         services.clear();
-        sizes.clear();
+        List.copyOf(sizes.keySet()).forEach(id -> resize(id, 0));
         services.putAll(outdated ? Map.of() : stored);
         for (LocalService row : table.load()) {
             if (outdated || last.isEmpty() || files.has(row.id())) {
@@ -227,7 +240,7 @@ public final class LocalServices {
             files.save(owner);
         });
         services.forEach((id, service) -> {
-            sizes.put(id, ServiceColumns.of(service, null).size());
+            resize(id, ServiceColumns.of(service, null).size());
             service.service().checks().forEach(check -> checks.start(id, check, listener));
         });
         return last.orElse(owner).nodeId();
@@ -237,6 +250,12 @@ public final class LocalServices {
     synchronized void stop() {
         services.keySet().forEach(this::checkpoint);
         checks.stop();
+    }
+
+    /** @param characters 0 if the instance is gone */
+    private synchronized void resize(String id, long characters) {
+        Long before = characters == 0 ? sizes.remove(id) : sizes.put(id, characters);
+        size = size + characters - (before == null ? 0 : before);
     }
 
     private boolean change(String id, Consumer<LocalService> change) {
@@ -253,7 +272,7 @@ public final class LocalServices {
     }
 
     private void requireRoom(LocalService service) {
-        if (!services.containsKey(service.id()) && services.size() >= ForeignRegistry.MAX_SERVICES) {
+        if (!services.containsKey(service.id()) && sizes.size() >= ForeignRegistry.MAX_SERVICES) {
             throw new IllegalStateException(
                     "Too many services registered with this node; the maximum is " + ForeignRegistry.MAX_SERVICES);
         }
@@ -281,7 +300,7 @@ public final class LocalServices {
         }
         started.forEach(check -> checks.start(now.id(), check, listener));
         services.put(now.id(), now);
-        sizes.put(now.id(), ServiceColumns.of(now, null).size());
+        resize(now.id(), ServiceColumns.of(now, null).size());
         if (before != null) {
             List<String> kept =
                     now.service().checks().stream().map(ServiceCheck::id).toList();

@@ -1,18 +1,22 @@
 package dev.corrosion.discovery.foreign;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
 import dev.corrosion.TableUpdate;
+import dev.corrosion.WriteResult;
 import dev.corrosion.discovery.foreign.ForeignRegistry.CheckState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +39,13 @@ final class RowPublisher {
     /** Limits the rate of writes if something keeps changing the rows. */
     private static final Duration RESTORE_DELAY = Duration.ofMillis(50);
 
-    /** Time between two comparisons of all rows, for changes that were not reported. */
+    /** Time between two comparisons of failing checks, whose output may change; of all rows, while changes are not reported. */
     private static final Duration COMPARE_INTERVAL = Duration.ofSeconds(10);
+
+    /** All rows are compared at least once in this many intervals. */
+    private static final int INTERVALS_FOR_ALL = 60;
+
+    private static final int MAX_REPORTS = 1000;
 
     private static final Logger log = LoggerFactory.getLogger(RowPublisher.class);
 
@@ -58,10 +67,19 @@ final class RowPublisher {
     /** Start of this run of the node. */
     private volatile @Nullable Instant started;
 
+    /** Recent transactions that have left all of their rows as they should be. Used by the running batch. */
+    private final Set<WriteId> ownWrites = new LinkedHashSet<>();
+
+    private record WriteId(@Nullable ActorId actor, long version) {}
+
+    /** The report that a transaction has written a row of an instance. */
+    private record Report(String id, WriteId write) {}
+
     /** Instances whose rows are to be compared. */
     private static final class Batch {
 
         private final Set<String> ids = new HashSet<>();
+        private final Set<Report> reports = new HashSet<>();
         private final Sinks.Empty<Void> done = Sinks.empty();
         private boolean all;
 
@@ -91,10 +109,14 @@ final class RowPublisher {
     synchronized void start() {
         stopped = false;
         changed(null);
+        AtomicInteger intervals = new AtomicInteger();
         comparisons = scheduler.schedulePeriodically(
                 () -> {
-                    watch();
-                    compareLater(null, Duration.ZERO);
+                    if (watch() || intervals.incrementAndGet() % INTERVALS_FOR_ALL == 0) {
+                        compareLater(null, Duration.ZERO);
+                    } else {
+                        local.failing().forEach(id -> compareLater(id, RESTORE_DELAY));
+                    }
                 },
                 0,
                 COMPARE_INTERVAL.toMillis(),
@@ -115,12 +137,12 @@ final class RowPublisher {
         return last != null && last.own && !stopped ? last.done.asMono() : Mono.empty();
     }
 
-    /** Subscribes to the tables and to the address of the node, unless that subscription is still there. */
-    private void watch() {
+    /** Subscribes to the tables and to the address of the node, unless that subscription is still there. Returns whether it did. */
+    private boolean watch() {
         Disposable.Swap subscription = Disposables.swap();
         synchronized (this) {
             if (stopped || !watch.isDisposed()) {
-                return;
+                return false;
             }
             watch = subscription;
         }
@@ -131,14 +153,25 @@ final class RowPublisher {
                         Flux.merge(corrosion.updates("services"), corrosion.updates("checks"), corrosion.live(address)))
                 .doFinally(signal -> subscription.dispose())
                 .subscribe(this::observed, e -> log.debug("Watching the rows again within {}", COMPARE_INTERVAL, e)));
+        return true;
     }
 
     private void observed(Object event) {
         if (event instanceof TableUpdate update && !update.key().isEmpty()) {
-            table.id(String.valueOf(update.key().get(0))).ifPresent(id -> compareLater(id, RESTORE_DELAY));
+            table.id(String.valueOf(update.key().get(0)))
+                    .ifPresent(id -> reported(new Report(id, new WriteId(update.actor(), update.version()))));
         } else {
             compareLater(null, RESTORE_DELAY);
         }
+    }
+
+    private synchronized void reported(Report report) {
+        if (next.reports.size() < MAX_REPORTS) {
+            next.reports.add(report);
+        } else {
+            next.all = true;
+        }
+        runAfter(RESTORE_DELAY);
     }
 
     /** @param id ID of an instance, or null for all */
@@ -204,7 +237,7 @@ final class RowPublisher {
         next.all |= failing;
         if (next.own) {
             scheduler.schedule(this::run);
-        } else if (next.all || !next.ids.isEmpty()) {
+        } else if (next.all || !next.ids.isEmpty() || !next.reports.isEmpty()) {
             runAfter(failing ? RETRY_DELAY : RESTORE_DELAY);
         }
     }
@@ -221,17 +254,29 @@ final class RowPublisher {
             batch.ids.addAll(table.ids());
             local.all().forEach(service -> batch.ids.add(service.id()));
         }
+        batch.reports.stream()
+                .filter(report -> !ownWrites.contains(report.write()))
+                .forEach(report -> batch.ids.add(report.id()));
         List<Statement> statements = new ArrayList<>();
         for (String id : batch.ids) {
             Optional<ServiceColumns> wanted = local.checkpoint(id);
             statements.addAll(wanted.isEmpty() ? table.toRemove(id) : table.toPut(id, wanted.get(), run, this::output));
         }
-        table.write(statements);
-        statements.removeIf(ForeignServiceTable::setsOutput);
+        Optional<WriteResult> written = table.write(statements);
+        if (!statements.removeIf(ForeignServiceTable::setsOutput)) {
+            written.ifPresent(this::remember);
+        }
         if (!batch.own && !statements.isEmpty()) {
             log.info(
                     "Corrected {} rows that differed from what is registered with this node through Consul's API",
                     statements.size());
+        }
+    }
+
+    private void remember(WriteResult write) {
+        ownWrites.add(new WriteId(write.actorId(), write.version()));
+        if (ownWrites.size() > MAX_REPORTS) {
+            ownWrites.remove(ownWrites.iterator().next());
         }
     }
 

@@ -276,8 +276,9 @@ final class CatalogWriter {
         return corrosion.live(Statement.of("SELECT host, port FROM corrosion_members WHERE id = ?", nodeId));
     }
 
+    /** Leaves out what other processes have registered with this node, which may be thousands of rows. */
     private Statement ownInstancesQuery() {
-        return Statement.of("SELECT * FROM services WHERE node_id = ?", nodeId());
+        return Statement.of("SELECT * FROM services WHERE node_id = ? AND source = ''", nodeId());
     }
 
     private Statement ownMachineQuery() {
