@@ -7,6 +7,9 @@ import dev.corrosion.benchmarks.clients.ClientsOptions;
 import dev.corrosion.benchmarks.cost.CostBenchmark;
 import dev.corrosion.benchmarks.cost.CostNode;
 import dev.corrosion.benchmarks.cost.CostOptions;
+import dev.corrosion.benchmarks.discovery.ConsulApiBenchmark;
+import dev.corrosion.benchmarks.discovery.ConsulApiNode;
+import dev.corrosion.benchmarks.discovery.ConsulApiOptions;
 import dev.corrosion.benchmarks.discovery.DiscoveryBenchmark;
 import dev.corrosion.benchmarks.discovery.DiscoveryBenchmarkOptions;
 import dev.corrosion.benchmarks.discovery.DiscoveryNode;
@@ -34,17 +37,17 @@ import java.util.List;
 /** Command line of the benchmarks. */
 public final class Benchmarks {
 
-    private static final String HELP =
-            """
-            usage: java -jar benchmarks.jar store|simulate|propagation|subscriptions|discovery|rolling|clients|backup|cost|postgres [options]
+    private static final String HELP = """
+            usage: java -jar benchmarks.jar store|simulate|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|postgres [options]
 
             Prints the results as lines of the form "name: value", followed by a line for each target.
 
-            """ + StoreOptions.HELP + "\n" + SimulateOptions.HELP + "\n" + PropagationOptions.HELP + "\n"
-                    + SubscriptionOptions.HELP + "\n" + DiscoveryBenchmarkOptions.HELP + "\n"
-                    + RollingOptions.HELP + "\n" + ClientsOptions.HELP + "\n"
-                    + BackupBenchmarkOptions.HELP + "\n" + CostOptions.HELP + "\n"
-                    + PostgresBenchmarkOptions.HELP;
+            """ + StoreOptions.HELP + "\n" + SimulateOptions.HELP + "\n"
+            + PropagationOptions.HELP + "\n"
+            + SubscriptionOptions.HELP + "\n" + DiscoveryBenchmarkOptions.HELP + "\n" + ConsulApiOptions.HELP + "\n"
+            + RollingOptions.HELP + "\n" + ClientsOptions.HELP + "\n"
+            + BackupBenchmarkOptions.HELP + "\n" + CostOptions.HELP + "\n"
+            + PostgresBenchmarkOptions.HELP;
 
     private Benchmarks() {}
 
@@ -69,6 +72,8 @@ public final class Benchmarks {
                 case "subscriptions" -> new SubscriptionBenchmark(SubscriptionOptions.parse(options), report).run();
                 case "discovery" -> new DiscoveryBenchmark(DiscoveryBenchmarkOptions.parse(options), report).run();
                 case DiscoveryNode.COMMAND -> DiscoveryNode.run(options);
+                case "consul-api" -> new ConsulApiBenchmark(ConsulApiOptions.parse(options), report).run();
+                case ConsulApiNode.COMMAND -> ConsulApiNode.run(options);
                 case "rolling" -> new RollingBenchmark(RollingOptions.parse(options), report).run();
                 case RollingServer.COMMAND -> RollingServer.run(options);
                 case RollingCaller.COMMAND -> RollingCaller.run(options);

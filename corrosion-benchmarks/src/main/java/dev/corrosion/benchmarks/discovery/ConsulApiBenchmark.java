@@ -1,0 +1,200 @@
+package dev.corrosion.benchmarks.discovery;
+
+import dev.corrosion.benchmarks.support.BenchmarkException;
+import dev.corrosion.benchmarks.support.Latencies;
+import dev.corrosion.benchmarks.support.NodeProcess;
+import dev.corrosion.benchmarks.support.ProcessGroup;
+import dev.corrosion.benchmarks.support.Report;
+import dev.corrosion.benchmarks.support.Usage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import org.springframework.util.StringUtils;
+
+/** Measures registrations, lookups and blocking queries of Consul's API, in processes that have just started. */
+public final class ConsulApiBenchmark {
+
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final int NODES = 3;
+    private static final int ASKED = NODES - 1;
+    private static final int INSTANCES_OF_SERVICE = 10;
+    private static final int WRITERS = 6;
+    private static final int READERS = 8;
+    private static final int WATCHED = 100;
+    private static final int PAUSE_MILLIS = 50;
+
+    private final ConsulApiOptions options;
+    private final Report report;
+    private final List<NodeProcess> nodes = new ArrayList<>();
+    private final List<Integer> ports = new ArrayList<>();
+
+    private interface Client {
+        void run(int number, HttpConnection connection) throws IOException;
+    }
+
+    public ConsulApiBenchmark(ConsulApiOptions options, Report report) {
+        this.options = options;
+        this.report = report;
+    }
+
+    public void run() throws IOException, InterruptedException {
+        report.environment();
+        report.load();
+        List<HttpConnection> watches = new ArrayList<>();
+        try (ProcessGroup processes = ProcessGroup.create("corrosion-consul-api")) {
+            start(processes);
+            for (int i = 0; i < options.watches(); i++) {
+                HttpConnection watch = new HttpConnection(ports.get(ASKED));
+                watches.add(watch);
+                String path = "health/service/other" + i + "?passing";
+                watch.send("GET", path + "&wait=10m&index=" + watch.get(path).index(), "");
+            }
+            watch("warm");
+            register();
+            watch("watched").print("watch", report);
+            lookUp("service", "health/service/s0?passing");
+            lookUp("services", "catalog/services");
+            report.line("heap", "%d MiB", Long.parseLong(nodes.get(ASKED).ask("heap", PATIENCE)) >> 20);
+        } finally {
+            for (HttpConnection watch : watches) {
+                watch.close();
+            }
+        }
+    }
+
+    private void start(ProcessGroup processes) throws IOException, InterruptedException {
+        String seed = "";
+        for (int i = 0; i < NODES; i++) {
+            NodeProcess node = processes.start("node-" + i, i, options.jvm(), ConsulApiNode.COMMAND);
+            String[] answer =
+                    node.ask("open " + processes.secret() + seed, PATIENCE).split(" ", -1);
+            seed = " " + answer[0];
+            nodes.add(node);
+            ports.add(Integer.valueOf(answer[1]));
+        }
+        awaitEverywhere("catalog/nodes", "\"Node\":", NODES);
+        int others = Math.max(0, options.instances() - options.registrations() - 2 * WATCHED);
+        nodes.get(0).ask("fill " + others, PATIENCE);
+        awaitServices("other", others);
+    }
+
+    private void register() throws IOException, InterruptedException {
+        long cpu = cpuNanos();
+        long start = System.nanoTime();
+        List<Integer> targets =
+                IntStream.range(0, WRITERS).mapToObj(i -> ports.get(i % NODES)).toList();
+        inParallel(targets, (number, connection) -> {
+            for (int i = number; i < options.registrations(); i += WRITERS) {
+                register(connection, "s" + i / INSTANCES_OF_SERVICE, i);
+            }
+        });
+        awaitServices("s", options.registrations());
+        report.line("register.time", "%.1f s", (System.nanoTime() - start) / 1e9);
+        report.line("register.cpu", "%.2f ms", (cpuNanos() - cpu) / 1e6 / options.registrations());
+    }
+
+    private static void register(HttpConnection connection, String service, int number) throws IOException {
+        connection.send(
+                "PUT",
+                "agent/service/register",
+                "{\"ID\": \"" + service + "-" + number + "\", \"Name\": \"" + service
+                        + "\", \"Address\": \"127.0.0.1\"," + " \"Port\": " + (8000 + number)
+                        + ", \"Tags\": [\"a\"], \"Meta\": {\"zone\": \"z\"}}");
+        connection.receive();
+    }
+
+    private Latencies watch(String prefix) throws IOException, InterruptedException {
+        long[] took = new long[WATCHED];
+        try (HttpConnection watcher = new HttpConnection(ports.get(ASKED));
+                HttpConnection first = new HttpConnection(ports.get(0));
+                HttpConnection second = new HttpConnection(ports.get(1))) {
+            for (int i = 0; i < WATCHED; i++) {
+                String service = prefix + i / INSTANCES_OF_SERVICE;
+                String path = "health/service/" + service + "?passing";
+                watcher.send("GET", path + "&index=" + watcher.get(path).index(), "");
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                long start = System.nanoTime();
+                register(i % 2 == 0 ? first : second, service, i);
+                for (HttpConnection.Response answer = watcher.receive();
+                        !answer.body().contains(service + "-" + i + "@"); ) {
+                    answer = watcher.get(path + "&index=" + answer.index());
+                }
+                took[i] = System.nanoTime() - start;
+            }
+        }
+        return new Latencies(took);
+    }
+
+    private void lookUp(String name, String path) throws InterruptedException {
+        LongAdder answers = new LongAdder();
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(options.seconds());
+        inParallel(IntStream.range(0, READERS).mapToObj(i -> ports.get(ASKED)).toList(), (number, connection) -> {
+            while (System.nanoTime() - end < 0) {
+                connection.get(path);
+                answers.increment();
+            }
+        });
+        report.line("lookup." + name, "%d/s", answers.sum() / options.seconds());
+    }
+
+    private static void inParallel(List<Integer> targets, Client client) throws InterruptedException {
+        ExecutorService threads = Executors.newFixedThreadPool(targets.size());
+        List<Callable<Integer>> tasks = IntStream.range(0, targets.size())
+                .<Callable<Integer>>mapToObj(number -> () -> {
+                    try (HttpConnection connection = new HttpConnection(targets.get(number))) {
+                        client.run(number, connection);
+                        return number;
+                    }
+                })
+                .toList();
+        try {
+            for (Future<Integer> task : threads.invokeAll(tasks)) {
+                task.get();
+            }
+        } catch (ExecutionException e) {
+            throw new BenchmarkException("a client failed: " + e.getCause(), e);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    /** Waits for the last service of some instances. Each node has the rows of a writer in their order. */
+    private void awaitServices(String prefix, int instances) throws IOException, InterruptedException {
+        if (instances > 0) {
+            int last = instances - 1;
+            awaitEverywhere(
+                    "catalog/service/" + prefix + last / INSTANCES_OF_SERVICE,
+                    "\"ServiceID\":",
+                    last % INSTANCES_OF_SERVICE + 1);
+        }
+    }
+
+    private void awaitEverywhere(String path, String text, int count) throws IOException, InterruptedException {
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        for (int port : ports) {
+            try (HttpConnection connection = new HttpConnection(port)) {
+                while (StringUtils.countOccurrencesOf(connection.get(path).body(), text) < count) {
+                    if (System.nanoTime() - end > 0) {
+                        throw new BenchmarkException(path + " is incomplete after " + PATIENCE.toSeconds() + " s");
+                    }
+                    TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                }
+            }
+        }
+    }
+
+    private long cpuNanos() {
+        return nodes.stream()
+                .mapToLong(node -> Usage.parse(node.ask("usage", PATIENCE)).cpuNanos())
+                .sum();
+    }
+}

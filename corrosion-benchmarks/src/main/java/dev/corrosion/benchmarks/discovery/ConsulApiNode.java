@@ -1,0 +1,86 @@
+package dev.corrosion.benchmarks.discovery;
+
+import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Statement;
+import dev.corrosion.benchmarks.support.Answers;
+import dev.corrosion.benchmarks.support.Usage;
+import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.consul.ConsulAgentApi;
+import dev.corrosion.discovery.foreign.ForeignRegistry;
+import dev.corrosion.http.HttpApi;
+import dev.corrosion.http.HttpApiOptions;
+import dev.corrosion.http.server.HttpServer;
+import dev.corrosion.http.server.HttpServerOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Node process that serves Consul's API, as an agent does. */
+public final class ConsulApiNode {
+
+    /** Name of the internal subcommand. */
+    public static final String COMMAND = "consul-api-node";
+
+    private static final int TRANSACTION = 500;
+
+    private static final String FILL = """
+            WITH RECURSIVE n(i) AS (SELECT ? UNION ALL SELECT i + 1 FROM n WHERE i + 1 < ?)
+            INSERT INTO services (instance_id, service, node_id, node_started, host, port, tags, metadata, status)
+            SELECT 'other-' || i, 'other' || (i / 10), ?, ?, '127.2.' || (i / 250 % 250) || '.' || (i % 250 + 1), 8000,
+                '["a"]', '{"zone":"z"}', 'UP' FROM n""";
+
+    private final Path directory;
+    private @Nullable Corrosion node;
+
+    private ConsulApiNode(Path directory) {
+        this.directory = directory;
+    }
+
+    public static void run(List<String> arguments) throws IOException {
+        Answers.give(new ConsulApiNode(Path.of(arguments.get(0)))::answer);
+    }
+
+    private String answer(String question, List<String> words) {
+        return switch (question) {
+            case "open" -> open(words);
+            case "fill" -> fill(Integer.parseInt(words.get(0)));
+            case "usage" -> Usage.now(Map.of("heap", 0L)).toLine();
+            case "heap" -> Long.toString(Usage.heapAfterCollection());
+            default -> throw new IllegalArgumentException("unknown request");
+        };
+    }
+
+    /** Parameters: secret, seed node. Returns the address of the node and the port of its API, which end with the process. */
+    private String open(List<String> words) {
+        Corrosion opened = Corrosion.open(CorrosionOptions.builder()
+                .database(directory.resolve("node.db"))
+                .schema(CatalogTables.SCHEMA.sql())
+                .host("127.0.0.1")
+                .port(0)
+                .secret(words.get(0))
+                .bootstrap(words.subList(1, words.size()))
+                .build());
+        node = opened;
+        ForeignRegistry registry = new ForeignRegistry(opened);
+        registry.start();
+        HttpApi api =
+                new HttpApi(opened, HttpApiOptions.DEFAULT, List.of(new ConsulAgentApi(opened, registry, "default")));
+        HttpServer server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
+        return "127.0.0.1:" + opened.status().address().getPort() + " "
+                + server.address().getPort();
+    }
+
+    private String fill(int instances) {
+        Corrosion opened = Objects.requireNonNull(node, "the node has not been opened");
+        long started = opened.status().startedAt().toEpochMilli();
+        for (int first = 0; first < instances; first += TRANSACTION) {
+            int end = Math.min(instances, first + TRANSACTION);
+            opened.write(Statement.of(FILL, first, end, opened.actorId().toString(), started));
+        }
+        return "ok";
+    }
+}
