@@ -42,8 +42,8 @@ final class DurableDelivery implements Delivery {
     private volatile @Nullable Throwable failure;
     private Consumer<Throwable> onFailure = reason -> {};
 
-    /** Guarded by this. */
-    private boolean ended;
+    /** Written under the lock. Read without it, since the queue of the journal asks while it holds its own. */
+    private volatile boolean ended;
 
     /**
      * Creates a delivery that has not been opened.
@@ -187,10 +187,6 @@ final class DurableDelivery implements Delivery {
         return !ended;
     }
 
-    private synchronized boolean isEnded() {
-        return ended;
-    }
-
     private abstract class Task implements JournalTask {
 
         private final int rows;
@@ -229,12 +225,12 @@ final class DurableDelivery implements Delivery {
 
         @Override
         public boolean isLastPart() {
-            return done + PART >= rows.size() || isEnded() || failure != null;
+            return done + PART >= rows.size() || ended || failure != null;
         }
 
         @Override
         public void write(JournalTables tables) throws SQLException {
-            if (isEnded() || failure != null) {
+            if (ended || failure != null) {
                 return;
             }
             if (done == 0) {
