@@ -23,9 +23,6 @@ import java.util.UUID;
 /** Creates the subscriptions of a node. */
 final class NodeSubscriptions {
 
-    /** Queued tasks of the journal thread: at most one write and one notification are pending at a time. */
-    private static final int MAX_JOURNAL_TASKS = 16;
-
     private NodeSubscriptions() {}
 
     private static Path journal(Path database) {
@@ -51,12 +48,7 @@ final class NodeSubscriptions {
                 context.loop()::schedule,
                 host::pause,
                 () -> new UUID(random.nextLong(), random.nextLong()),
-                new JournalSettings(
-                        journal(database.file()),
-                        host::openJournal,
-                        replica.actorId(),
-                        host.clock(),
-                        host.newExecutor("journal", 1, MAX_JOURNAL_TASKS)),
+                new JournalSettings(journal(database.file()), host::openJournal, replica.actorId(), host.clock()),
                 options.subscriptions(),
                 meter(context.counters().timings)));
     }

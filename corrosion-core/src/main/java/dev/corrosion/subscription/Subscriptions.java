@@ -107,7 +107,7 @@ public final class Subscriptions implements AutoCloseable {
      * @param timer runs a task after a delay
      * @param pause pauses the quick thread
      * @param ids creates unique ids
-     * @param journal journal of durable queries; its executor is closed with this
+     * @param journal journal of durable queries
      * @param limits limits of memory and disk
      * @param meter receives the durations
      */
@@ -152,8 +152,7 @@ public final class Subscriptions implements AutoCloseable {
         this.following = new QueryUpdater(engine, feed, updates, setting.applied());
         this.observed = setting.observed();
         this.ids = setting.ids();
-        this.executors =
-                List.of(setting.quick(), setting.slow(), setting.journal().executor());
+        this.executors = List.of(setting.quick(), setting.slow());
         this.subscribers = setting.subscribers();
         clean();
     }

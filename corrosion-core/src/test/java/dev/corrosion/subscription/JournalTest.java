@@ -55,10 +55,7 @@ class JournalTest {
     private Journal open() {
         return Journal.open(
                 new JournalSettings(
-                        file,
-                        (path, setup) -> database = SimulatedDatabase.open(path, disk, setup),
-                        SELF,
-                        new Clock() {
+                        file, (path, setup) -> database = SimulatedDatabase.open(path, disk, setup), SELF, new Clock() {
                             @Override
                             public Instant instant() {
                                 return now;
@@ -73,8 +70,7 @@ class JournalTest {
                             public Clock withZone(java.time.ZoneId zone) {
                                 return this;
                             }
-                        },
-                        new DirectExecutor()),
+                        }),
                 LIMITS);
     }
 

@@ -20,8 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +40,6 @@ public final class Journal implements AutoCloseable {
 
     private final Database database;
     private final JournalTables tables;
-    private final Executor executor;
     private final Clock clock;
     private final SubscriptionLimits limits;
 
@@ -58,7 +55,6 @@ public final class Journal implements AutoCloseable {
      */
     private Journal(JournalSettings setting, Database database, JournalTables tables, SubscriptionLimits limits) {
         this.clock = setting.clock();
-        this.executor = setting.executor();
         this.database = database;
         this.tables = tables;
         this.limits = limits;
@@ -180,7 +176,7 @@ public final class Journal implements AutoCloseable {
      */
     public void add(ByteBuffer query, JournalTask task) {
         if (queue.add(query, task)) {
-            execute(this::work);
+            work();
         }
     }
 
@@ -191,14 +187,7 @@ public final class Journal implements AutoCloseable {
         return queue.whenRoom(whenRoom);
     }
 
-    private void execute(Runnable task) {
-        try {
-            executor.execute(task);
-        } catch (RejectedExecutionException e) {
-            log.debug("the node is closing; pending events of durable subscriptions are not delivered");
-        }
-    }
-
+    /** Hands the next batch to the writer of the journal. Does not block; one batch is in progress at a time. */
     private void work() {
         List<Taken> batch = queue.take();
         if (batch.isEmpty()) {
@@ -215,11 +204,11 @@ public final class Journal implements AutoCloseable {
 
             @Override
             public void committed(Boolean result) {
-                database.whenDurable(() -> execute(() -> written(batch)));
+                database.whenDurable(() -> written(batch));
             }
         };
         database.writeInternal(write).exceptionally(failure -> {
-            execute(() -> failed(batch, failure));
+            failed(batch, failure);
             return false;
         });
     }

@@ -5,7 +5,6 @@ import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.Database;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.concurrent.ExecutorService;
 import java.util.function.BiFunction;
 
 /**
@@ -15,11 +14,6 @@ import java.util.function.BiFunction;
  * @param opening opens a database at this path
  * @param owner actor that the journal must belong to; the content of another one is discarded
  * @param clock wall clock
- * @param executor single thread, on which subscribers of durable queries are called
  */
 public record JournalSettings(
-        Path file,
-        BiFunction<Path, ConnectionSetup, Database> opening,
-        ActorId owner,
-        Clock clock,
-        ExecutorService executor) {}
+        Path file, BiFunction<Path, ConnectionSetup, Database> opening, ActorId owner, Clock clock) {}

@@ -16,7 +16,7 @@ public interface JournalTask {
         return true;
     }
 
-    /** The last {@link #write} is on disk. Called in the order in which the tasks were added. */
+    /** The last {@link #write} is on disk. Called in the order in which the tasks were added; must not block. */
     void written();
 
     /** The task has failed; {@link #write} is not called again. In order, too. */
