@@ -223,12 +223,22 @@ public final class Subscriptions implements AutoCloseable {
 
     /** Records newly applied versions. On the writer thread, as part of the commit; does not block. */
     public void committed(Commit commit) {
-        if (!queries.isEmpty() || !updates.isEmpty()) {
+        if ((!queries.isEmpty() || !updates.isEmpty()) && isObserved(commit)) {
             feed.committed(commit);
             if (!feed.isEmpty()) {
                 following.changed();
             }
         }
+    }
+
+    /** A query that is not counted yet has its first run later, and so sees this commit. */
+    private boolean isObserved(Commit commit) {
+        for (String table : commit.tables()) {
+            if (observes(table)) {
+                return true;
+            }
+        }
+        return !commit.whole().isEmpty();
     }
 
     /** Records a change of these tables without a version. Any thread. */
