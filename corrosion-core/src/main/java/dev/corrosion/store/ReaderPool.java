@@ -4,7 +4,6 @@ import dev.corrosion.CorrosionException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +32,8 @@ final class ReaderPool implements AutoCloseable {
     /** Deadline for all reads in progress, while the writer waits for them. */
     private record SharedDeadline(long until, String why) {}
 
+    private record Reader(Connection connection, PreparedStatements statements) {}
+
     private final Path file;
     private final FileGuard files;
     private final Watchdog watchdog;
@@ -43,7 +44,7 @@ final class ReaderPool implements AutoCloseable {
     /** Fair, so that a request for all permits is served before later requests for one. */
     private final Semaphore permits = new Semaphore(MAX_READERS, true);
 
-    private final ConcurrentLinkedDeque<Connection> idle = new ConcurrentLinkedDeque<>();
+    private final ConcurrentLinkedDeque<Reader> idle = new ConcurrentLinkedDeque<>();
     private final Set<RunningRead> running = ConcurrentHashMap.newKeySet();
     private volatile @Nullable SharedDeadline sharedDeadline;
     private volatile @Nullable PausableReaders others;
@@ -61,8 +62,10 @@ final class ReaderPool implements AutoCloseable {
         idle.addFirst(open());
     }
 
-    private Connection open() {
-        return files.open(() -> ConnectionFactory.openReader(file, ConnectionFactory.READER_CACHE_KIB));
+    private Reader open() {
+        Connection connection =
+                files.open(() -> ConnectionFactory.openReader(file, ConnectionFactory.READER_CACHE_KIB));
+        return new Reader(connection, new PreparedStatements(connection));
     }
 
     /**
@@ -83,14 +86,14 @@ final class ReaderPool implements AutoCloseable {
         RunningRead read = new RunningRead(System.nanoTime(), timeout);
         acquire(timeout);
         try {
-            Connection connection = idle.pollFirst();
-            if (connection == null) {
-                connection = open();
+            Reader reader = idle.pollFirst();
+            if (reader == null) {
+                reader = open();
             }
             begin(read);
             boolean reusable = false;
             try {
-                T result = snapshot(connection, task, read, between);
+                T result = snapshot(reader, task, read, between);
                 reusable = true;
                 return result;
             } catch (SQLException e) {
@@ -98,7 +101,7 @@ final class ReaderPool implements AutoCloseable {
             } finally {
                 running.remove(read);
                 watchdog.unwatch(read);
-                release(connection, reusable);
+                release(reader, reusable);
             }
         } finally {
             permits.release();
@@ -137,25 +140,25 @@ final class ReaderPool implements AutoCloseable {
         watchdog.watch(read);
     }
 
-    private <T> T snapshot(Connection connection, ReadTask<T> task, RunningRead read, @Nullable Runnable between)
+    private <T> T snapshot(Reader reader, ReadTask<T> task, RunningRead read, @Nullable Runnable between)
             throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            if (between == null) {
-                statement.execute("BEGIN");
-            } else {
-                beginBetween(statement, between);
-            }
-            T result = read.run(task, connection);
-            statement.execute("ROLLBACK");
-            return result;
+        PreparedStatements statements = reader.statements();
+        if (between == null) {
+            statements.get("BEGIN").execute();
+        } else {
+            beginBetween(statements, between);
         }
+        T result = read.run(task, reader.connection());
+        statements.get("ROLLBACK").execute();
+        return result;
     }
 
-    private void beginBetween(Statement statement, Runnable between) throws SQLException {
+    private void beginBetween(PreparedStatements statements, Runnable between) throws SQLException {
         commits.lock();
         try {
-            statement.execute("BEGIN");
-            statement.execute("SELECT 1 FROM sqlite_schema LIMIT 1"); // BEGIN alone does not start a snapshot
+            statements.get("BEGIN").execute();
+            // BEGIN alone does not start a snapshot
+            statements.get("SELECT 1 FROM sqlite_schema LIMIT 1").executeQuery().close();
             between.run();
         } finally {
             commits.unlock();
@@ -163,13 +166,13 @@ final class ReaderPool implements AutoCloseable {
     }
 
     /** Returns a connection to the pool. It is closed after a failure, since something may still be open on it. */
-    private void release(Connection connection, boolean reusable) {
+    private void release(Reader reader, boolean reusable) {
         if (reusable && !closed) {
-            idle.addFirst(connection);
+            idle.addFirst(reader);
             return;
         }
         try {
-            connection.close();
+            reader.connection().close();
         } catch (SQLException e) {
             log.warn("Failed to close a reader of {}: {}", file, e.toString());
         }
@@ -250,8 +253,8 @@ final class ReaderPool implements AutoCloseable {
         } else {
             log.warn("Closing the database {} although reads are still running", file);
         }
-        for (Connection connection = idle.pollFirst(); connection != null; connection = idle.pollFirst()) {
-            release(connection, false);
+        for (Reader reader = idle.pollFirst(); reader != null; reader = idle.pollFirst()) {
+            release(reader, false);
         }
     }
 }
