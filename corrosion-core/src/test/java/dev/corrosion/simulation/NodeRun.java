@@ -34,6 +34,14 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
     private boolean dead;
     private long clockReadNanos;
 
+    /** Tasks that a thread was given by another one, the network, a timer or the disk. */
+    long handOvers;
+
+    /** Transactions of the database and of the journal. */
+    long transactions;
+
+    long flushes;
+
     NodeRun(World world, Machine machine) {
         this.world = world;
         this.machine = machine;
@@ -150,6 +158,7 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
 
     @Override
     public void whenFlushed(Runnable task) {
+        flushes++;
         world.time.in(machine.flushTime, () -> writer.execute(task));
     }
 
@@ -160,6 +169,7 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
 
     @Override
     public void committed() {
+        transactions++;
         if (!starting) {
             if (world.settings().rowNanos() > 0) {
                 writer.busy(world.settings().rowNanos() * database().changedRows());
@@ -180,6 +190,7 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
 
         @Override
         public void whenFlushed(Runnable task) {
+            flushes++;
             world.time.in(machine.flushTime, () -> thread.execute(task));
         }
 
@@ -189,7 +200,9 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
         }
 
         @Override
-        public void committed() {}
+        public void committed() {
+            transactions++;
+        }
     }
 
     /** Runs its tasks in order, and pauses with the machine. */
@@ -197,6 +210,7 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
 
         private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
         private boolean planned;
+        private boolean running;
         private long busyUntil;
 
         /** Lets the task that has just run take this time. */
@@ -206,6 +220,7 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
 
         @Override
         public void execute(Runnable task) {
+            handOvers += running ? 0 : 1;
             tasks.add(task);
             plan();
         }
@@ -227,10 +242,13 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
             }
             if (machine.pausedUntil <= world.time.now()) {
                 Runnable task = tasks.remove();
+                running = true;
                 try {
                     task.run();
                 } catch (RuntimeException e) {
                     world.failed(machine, e);
+                } finally {
+                    running = false;
                 }
             }
             plan();

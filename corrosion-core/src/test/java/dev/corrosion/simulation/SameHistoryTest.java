@@ -43,6 +43,7 @@ class SameHistoryTest {
             selectClass(ReplacedMachinesTest.class),
             selectClass(RollingUpdateTest.class),
             selectMethod(WorkTest.class, "frequentWritesShareTransactionsOfTheReceiver"),
+            selectMethod(WorkTest.class, "writeReachesADurableSubscriberInFewSteps"),
             selectClass(LoneNodeTest.class),
             selectIteration(selectMethod(RolloutTest.class, "replacedNodesAreAvailableWithAllRowsOnly", "long"), 0),
             selectClass(LongAbsenceTest.class),

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.NodeMetric;
 import dev.corrosion.Statement;
+import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.node.SimulatedNode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -82,6 +85,59 @@ class WorkTest {
             world.run(interval);
         }
         return (tasks(receiver, thread) - before) / WRITES;
+    }
+
+    /** Counts for one write, without those of an idle node. Nothing shares a transaction at this rate. */
+    @Test
+    void writeReachesADurableSubscriberInFewSteps() {
+        NodeRun from = writer.process();
+        NodeRun to = receiver.process();
+        List<SubscriptionEvent> events = new ArrayList<>();
+        from.node().subscribe("SELECT id FROM account").subscribe(); // like the service catalogue
+        to.node()
+                .subscribe(Statement.of("SELECT name FROM tag"), SubscriptionOptions.DEFAULT.durable())
+                .subscribe(events::add);
+        world.run(Duration.ofSeconds(1));
+        events.clear();
+        int writes = 200;
+        Duration interval = Duration.ofMillis(50);
+        long[] frames = {0};
+        world.watch(new Invariant() {
+            @Override
+            public void sent(Delivery delivery) {
+                frames[0] += delivery.kind() == Delivery.Kind.FRAME ? 1 : 0;
+            }
+        });
+
+        Steps[] start = {Steps.of(from), Steps.of(to)};
+        world.run(interval.multipliedBy(writes));
+        Steps[] idle = {Steps.of(from), Steps.of(to)};
+        for (int i = 0; i < writes; i++) {
+            write();
+            world.run(interval);
+        }
+
+        assertThat(events).hasSize(writes);
+        assertThat(frames[0]).isEqualTo((long) writes * (MACHINES - 1));
+        // writer, flush, event loop
+        assertThat(Steps.of(from).each(start[0], idle[0], writes)).isEqualTo(new Steps(3, 1, 1));
+        // transport, event loop, writer, subscriptions, writer of the journal, its flush, subscriber
+        assertThat(Steps.of(to).each(start[1], idle[1], writes)).isEqualTo(new Steps(7, 2, 1));
+    }
+
+    private record Steps(long handOvers, long transactions, long flushes) {
+
+        static Steps of(NodeRun process) {
+            return new Steps(process.handOvers, process.transactions, process.flushes);
+        }
+
+        /** Returns the steps since the end of an idle time of the same length, less those of that time. */
+        Steps each(Steps start, Steps idle, double writes) {
+            return new Steps(
+                    Math.round((handOvers - 2 * idle.handOvers + start.handOvers) / writes),
+                    Math.round((transactions - 2 * idle.transactions + start.transactions) / writes),
+                    Math.round((flushes - 2 * idle.flushes + start.flushes) / writes));
+        }
     }
 
     @Test
