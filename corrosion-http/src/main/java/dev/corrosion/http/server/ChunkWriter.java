@@ -60,11 +60,13 @@ final class ChunkWriter extends BaseSubscriber<byte[]> {
     }
 
     private void write(byte[] chunk) {
-        Future<?> deadline = context.executor().schedule(this::cutOff, timeout.toMillis(), TimeUnit.MILLISECONDS);
         ChannelFuture writing = context.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(chunk)));
         last = writing;
+        if (!writing.isDone()) {
+            Future<?> deadline = context.executor().schedule(this::cutOff, timeout.toMillis(), TimeUnit.MILLISECONDS);
+            writing.addListener(done -> deadline.cancel(false));
+        }
         writing.addListener(done -> {
-            deadline.cancel(false);
             if (done.isSuccess()) {
                 request(1);
             } else {
