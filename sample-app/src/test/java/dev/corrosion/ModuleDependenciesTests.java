@@ -45,6 +45,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.client.protocol.SessionCodec",
                             "dev.corrosion.sql.ValueClass",
                             "dev.corrosion.node.NodeProvider",
+                            "dev.corrosion.node.WriteSubmitter",
                             "dev.corrosion.node.members.SeedRegistry",
                             "dev.corrosion.delivery")),
             Map.entry(
@@ -56,6 +57,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.client.protocol",
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.autoconfigure",
+                            "dev.corrosion.node.WriteSubmitter",
                             "dev.corrosion.sql.ServiceCatalogue",
                             "dev.corrosion.sql.SqlToken",
                             "dev.corrosion.sql.SqlTokenizer",

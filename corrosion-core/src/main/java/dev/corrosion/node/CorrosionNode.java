@@ -79,7 +79,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
 /** A running node: creates its components in the order of their dependencies, connects them, and closes them in reverse order. */
-final class CorrosionNode implements Corrosion {
+final class CorrosionNode implements Corrosion, WriteSubmitter {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionNode.class);
 
@@ -269,8 +269,13 @@ final class CorrosionNode implements Corrosion {
 
     @Override
     public WriteResult write(Statement... statements) {
+        return Futures.join(submit(List.of(statements)));
+    }
+
+    @Override
+    public CompletableFuture<WriteResult> submit(List<Statement> statements) {
         requireOpen();
-        if (statements.length == 0) {
+        if (statements.isEmpty()) {
             throw new WriteException("a transaction needs at least one statement", -1, null);
         }
         if (dataSources.isWriting(Thread.currentThread())) {
@@ -280,11 +285,6 @@ final class CorrosionNode implements Corrosion {
                     -1,
                     null);
         }
-        return Futures.join(submit(List.of(statements)));
-    }
-
-    /** Submits a transaction without waiting for it. */
-    CompletableFuture<WriteResult> submit(List<Statement> statements) {
         return replication.writer().write(statements);
     }
 

@@ -7,10 +7,15 @@ import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.http.AccessToken.Scope;
 import dev.corrosion.memory.HeapFullException;
+import dev.corrosion.node.WriteSubmitter;
 import dev.corrosion.store.OverloadedException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -20,6 +25,12 @@ final class Transactions implements Endpoint {
 
     /** Primary result code of SQLite for statements that cannot be compiled or evaluated. */
     private static final int SQLITE_ERROR = 1;
+
+    /** Size of the largest transaction that is submitted, and answered, by an event loop. */
+    private static final int MAX_DIRECT_BYTES = 16 << 10;
+
+    /** Limits the transactions that event loops have submitted: unlike those that wait for a worker, they outlive their requests. */
+    private final Semaphore direct = new Semaphore(Workers.THREADS);
 
     private final Corrosion corrosion;
     private final Workers workers;
@@ -36,19 +47,67 @@ final class Transactions implements Endpoint {
         caller.require(Scope.WRITE);
         Parameters.requireJson(request);
         Duration timeout = Parameters.timeout(request);
-        return request.body(limits.bodyBytes())
-                .map(body -> StatementReader.many(body, limits.statements()))
-                .flatMap(statements -> {
-                    statements.forEach(statement -> WriteAccess.require(caller, statement));
-                    Mono<ApiResponse> response = workers.call(() -> write(statements))
-                            .onErrorResume(CorrosionException.class, e -> failed(e, statements));
-                    return timeout == null || timeout.isZero() ? response : withTimeout(timeout, response);
-                });
+        return request.body(limits.bodyBytes()).flatMap(body -> {
+            List<Statement> statements = StatementReader.many(body, limits.statements());
+            statements.forEach(statement -> WriteAccess.require(caller, statement));
+            Mono<ApiResponse> response = write(request, statements, body.length)
+                    .onErrorResume(CorrosionException.class, e -> failed(e, statements));
+            return timeout == null || timeout.isZero() ? response : withTimeout(timeout, response);
+        });
     }
 
-    private ApiResponse write(List<Statement> statements) {
+    /** A small transaction of a request that has an event loop needs no worker, which saves two hand-overs. */
+    private Mono<ApiResponse> write(ApiRequest request, List<Statement> statements, int bytes) {
+        return Mono.defer(() -> {
+            long start = System.nanoTime();
+            if (bytes <= MAX_DIRECT_BYTES && request instanceof Executor loop) {
+                CompletableFuture<WriteResult> written = submit(statements);
+                if (written != null) {
+                    return resultOn(loop, written).map(result -> response(result, start));
+                }
+            }
+            return workers.call(() -> writeAndWait(statements));
+        });
+    }
+
+    /** Returns null if the transaction has to be written by a worker. */
+    private @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
+        if (!(corrosion instanceof WriteSubmitter submitter) || !direct.tryAcquire()) {
+            return null;
+        }
+        CompletableFuture<WriteResult> written = null;
+        try {
+            written = submitter.submit(statements);
+        } finally {
+            if (written == null) {
+                direct.release();
+            }
+        }
+        return written == null ? null : written.whenComplete((result, failure) -> direct.release());
+    }
+
+    /** Cancelling the mono does not cancel the write. */
+    @SuppressWarnings("FutureReturnValueIgnored") // fails only if the event loop has ended, and the connection with it
+    private static Mono<WriteResult> resultOn(Executor loop, CompletableFuture<WriteResult> written) {
+        return Mono.create(sink -> written.whenComplete((result, failure) -> loop.execute(() -> {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            if (failure == null) {
+                sink.success(result);
+            } else {
+                sink.error(
+                        cause instanceof CorrosionException known
+                                ? known
+                                : new CorrosionException(String.valueOf(cause), cause));
+            }
+        })));
+    }
+
+    private ApiResponse writeAndWait(List<Statement> statements) {
         long start = System.nanoTime();
-        WriteResult result = corrosion.write(statements.toArray(Statement[]::new));
+        return response(corrosion.write(statements.toArray(Statement[]::new)), start);
+    }
+
+    private static ApiResponse response(WriteResult result, long start) {
         double seconds = JsonLines.seconds(Duration.ofNanos(System.nanoTime() - start));
         return Responses.json(200, json -> {
             json.writeArrayPropertyStart("results");

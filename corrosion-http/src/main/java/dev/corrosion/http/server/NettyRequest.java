@@ -6,10 +6,11 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** Adapts a request of Netty. */
+/** Adapts a request of Netty. As an executor, it runs tasks on the event loop of its connection. */
 record NettyRequest(
         HttpRequest request,
         String path,
@@ -17,7 +18,7 @@ record NettyRequest(
         Map<String, List<String>> parameters,
         RequestBody content,
         boolean isTrusted)
-        implements ApiRequest {
+        implements ApiRequest, Executor {
 
     /** Returns null if the path of the request is malformed. */
     static @Nullable NettyRequest parse(HttpRequest request, RequestBody body, HttpServerOptions options) {
@@ -44,5 +45,10 @@ record NettyRequest(
     @Override
     public Mono<byte[]> body(long maxBytes) {
         return content.read(maxBytes);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        content.eventLoop().execute(task);
     }
 }

@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -76,6 +77,10 @@ final class RequestBody {
     /** Whether the whole body has been received. */
     boolean isComplete() {
         return complete;
+    }
+
+    Executor eventLoop() {
+        return context.executor();
     }
 
     Mono<byte[]> read(long limit) {

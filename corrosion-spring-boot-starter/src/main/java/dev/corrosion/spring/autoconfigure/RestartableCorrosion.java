@@ -20,6 +20,7 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
+import dev.corrosion.node.WriteSubmitter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -50,7 +52,7 @@ import reactor.core.publisher.Sinks;
  * continue with the next one. Subscriptions and updates publish individual changes and complete when the node is
  * closed; use a durable subscription to resume.
  */
-final class RestartableCorrosion implements Corrosion, SmartLifecycle {
+final class RestartableCorrosion implements Corrosion, WriteSubmitter, SmartLifecycle {
 
     private final Supplier<Corrosion> opener;
     private final BooleanSupplier endsForGood;
@@ -158,6 +160,11 @@ final class RestartableCorrosion implements Corrosion, SmartLifecycle {
     @Override
     public WriteResult write(Statement... statements) {
         return current().write(statements);
+    }
+
+    @Override
+    public @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
+        return current() instanceof WriteSubmitter submitter ? submitter.submit(statements) : null;
     }
 
     @Override
