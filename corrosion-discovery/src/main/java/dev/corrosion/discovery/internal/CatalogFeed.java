@@ -68,6 +68,10 @@ final class CatalogFeed {
                 .collect(Collectors.joining(", ", "SELECT s.instance_id, ", ""));
     }
 
+    boolean isComplete() {
+        return namespace == null;
+    }
+
     boolean covers(String name) {
         return namespace == null || namespace.equals(name);
     }

@@ -70,13 +70,25 @@ public final class LiveCatalog implements AutoCloseable {
         }
         Flux<CatalogFeed.Update> updates = feed.follow(this::onFailure);
         if (corrosion.unavailable().isEmpty()) {
-            update(new CatalogFeed.Update(feed.read(), Map.of()));
+            read();
         } else {
             updates = updates.delaySubscription(Flux.interval(LOAD_POLL, Schedulers.boundedElastic())
                     .filter(tick -> corrosion.unavailable().isEmpty()));
         }
         subscription = updates.subscribe(this::update);
         closed = false;
+    }
+
+    /** A node with the HTTP API must start even if its catalogue does not fit, so that rows can be deleted through it. */
+    private void read() {
+        try {
+            update(new CatalogFeed.Update(feed.read(), Map.of()));
+        } catch (CorrosionException e) {
+            if (!feed.isComplete()) {
+                throw e;
+            }
+            onFailure(e);
+        }
     }
 
     /** Returns the latest snapshot, or null if there is none yet. */
@@ -118,11 +130,12 @@ public final class LiveCatalog implements AutoCloseable {
 
     /** Returns the exception for a lookup that cannot wait for the first snapshot. */
     public CorrosionException notLoaded() {
+        Throwable cause = failure;
         return new CorrosionException(
                 "The service catalogue is unavailable, because "
-                        + corrosion.unavailable().orElse("it has not been read yet")
+                        + corrosion.unavailable().orElse(cause == null ? "it has not been read yet" : "reading it failed: " + cause.getMessage())
                         + ". With corrosion.readiness.wait-for=synced, the application waits for it before it accepts traffic",
-                failure);
+                cause);
     }
 
     /** Returns whether the snapshots have the services of a namespace. */

@@ -198,6 +198,21 @@ class LookupOracleTests {
         }
     }
 
+    @Test
+    void startsThoughTheCatalogueCannotBeRead() throws Exception {
+        try (FakeCluster cluster = new FakeCluster()) {
+            Corrosion node = new RandomCatalogHistory(cluster, 1, SERVICES, statement -> {}).localNode();
+            cluster.write(Statement.of("ALTER TABLE checks RENAME TO away"));
+            try (LiveCatalog catalog = LiveCatalog.complete(node)) {
+                assertThat(catalog.problem()).hasMessageContaining("reading it failed");
+
+                cluster.write(Statement.of("ALTER TABLE away RENAME TO checks"));
+                await().until(() -> catalog.problem() == null);
+                assertEqualsViews(node, catalog, "after the retry");
+            }
+        }
+    }
+
     private static void assertEqualsViews(Corrosion node, LiveCatalog catalog, String description) {
         CatalogSource views = new CatalogReader(node);
         CatalogSource memory = new CatalogView(catalog.current());
