@@ -7,6 +7,8 @@ import dev.corrosion.benchmarks.clients.ClientsOptions;
 import dev.corrosion.benchmarks.cost.CostBenchmark;
 import dev.corrosion.benchmarks.cost.CostNode;
 import dev.corrosion.benchmarks.cost.CostOptions;
+import dev.corrosion.benchmarks.cost.HttpWriteBenchmark;
+import dev.corrosion.benchmarks.cost.HttpWriteOptions;
 import dev.corrosion.benchmarks.discovery.ConsulApiBenchmark;
 import dev.corrosion.benchmarks.discovery.ConsulApiNode;
 import dev.corrosion.benchmarks.discovery.ConsulApiOptions;
@@ -38,7 +40,7 @@ import java.util.List;
 public final class Benchmarks {
 
     private static final String HELP = """
-            usage: java -jar benchmarks.jar store|simulate|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|postgres [options]
+            usage: java -jar benchmarks.jar store|simulate|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres [options]
 
             Prints the results as lines of the form "name: value", followed by a line for each target.
 
@@ -46,7 +48,7 @@ public final class Benchmarks {
             + PropagationOptions.HELP + "\n"
             + SubscriptionOptions.HELP + "\n" + DiscoveryBenchmarkOptions.HELP + "\n" + ConsulApiOptions.HELP + "\n"
             + RollingOptions.HELP + "\n" + ClientsOptions.HELP + "\n"
-            + BackupBenchmarkOptions.HELP + "\n" + CostOptions.HELP + "\n"
+            + BackupBenchmarkOptions.HELP + "\n" + CostOptions.HELP + "\n" + HttpWriteOptions.HELP + "\n"
             + PostgresBenchmarkOptions.HELP;
 
     private Benchmarks() {}
@@ -80,6 +82,7 @@ public final class Benchmarks {
                 case "clients" -> new ClientsBenchmark(ClientsOptions.parse(options), report).run();
                 case "backup" -> new BackupBenchmark(BackupBenchmarkOptions.parse(options), report).run();
                 case "cost" -> new CostBenchmark(CostOptions.parse(options), report).run();
+                case "http-write" -> new HttpWriteBenchmark(HttpWriteOptions.parse(options), report).run();
                 case CostNode.COMMAND -> CostNode.run(options);
                 case "postgres" -> new PostgresBenchmark(PostgresBenchmarkOptions.parse(options), report).run();
                 default -> throw new UsageException("unknown benchmark " + arguments.get(0));

@@ -6,6 +6,10 @@ import dev.corrosion.Member;
 import dev.corrosion.Statement;
 import dev.corrosion.benchmarks.support.Answers;
 import dev.corrosion.benchmarks.support.Usage;
+import dev.corrosion.http.HttpApi;
+import dev.corrosion.http.HttpApiOptions;
+import dev.corrosion.http.server.HttpServer;
+import dev.corrosion.http.server.HttpServerOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,6 +46,7 @@ public final class CostNode {
         return switch (question) {
             case "open" -> open(words);
             case "members" -> members(Integer.parseInt(words.get(0)));
+            case "serve" -> serve();
             case "usage" -> Usage.now(node().status().counters()).toLine();
             case "paced" -> paced(Long.parseLong(words.get(0)), Long.parseLong(words.get(1)));
             case "bulk" -> bulk(Long.parseLong(words.get(0)));
@@ -65,6 +70,14 @@ public final class CostNode {
         Corrosion opened = Corrosion.open(options.build());
         node = opened;
         return "127.0.0.1:" + opened.status().address().getPort() + " " + (System.nanoTime() - begun);
+    }
+
+    /** Starts the HTTP API, which ends with the process. Returns its port. */
+    private String serve() {
+        HttpApi api = new HttpApi(node(), HttpApiOptions.DEFAULT);
+        return Integer.toString(HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0))
+                .address()
+                .getPort());
     }
 
     private String members(int count) throws InterruptedException {

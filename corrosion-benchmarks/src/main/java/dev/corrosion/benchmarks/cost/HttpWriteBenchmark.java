@@ -1,0 +1,165 @@
+package dev.corrosion.benchmarks.cost;
+
+import dev.corrosion.benchmarks.support.BenchmarkException;
+import dev.corrosion.benchmarks.support.Latencies;
+import dev.corrosion.benchmarks.support.NodeProcess;
+import dev.corrosion.benchmarks.support.ProcessGroup;
+import dev.corrosion.benchmarks.support.Report;
+import dev.corrosion.benchmarks.support.Usage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Measures a write from its HTTP request to the subscribers of two other nodes, in processes that have just started. */
+public final class HttpWriteBenchmark {
+
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final int NODES = 3;
+    private static final int WARM_UP_WRITES = 300;
+    private static final int WARM_UP_RATE = 1000;
+    private static final Pattern INSERTED = Pattern.compile("\"insert\",\\d+,\\[(\\d+),");
+
+    private final HttpWriteOptions options;
+    private final Report report;
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final List<NodeProcess> nodes = new ArrayList<>();
+    private final List<String> ports = new ArrayList<>();
+
+    /** Time of the request by the key of its row. */
+    private final Map<Long, Long> sent = new ConcurrentHashMap<>();
+
+    private final ConcurrentLinkedQueue<Long> delays = new ConcurrentLinkedQueue<>();
+
+    /** Has a permit for each end of a first result, and for each change. */
+    private final Semaphore events = new Semaphore(0);
+
+    private long rows;
+
+    public HttpWriteBenchmark(HttpWriteOptions options, Report report) {
+        this.options = options;
+        this.report = report;
+    }
+
+    public void run() throws IOException, InterruptedException {
+        report.environment();
+        report.load();
+        try (ProcessGroup processes = ProcessGroup.create("corrosion-http-write")) {
+            String seed = "";
+            for (int i = 0; i < NODES; i++) {
+                NodeProcess node = processes.start("node-" + i, i, options.jvm(), CostNode.COMMAND);
+                String answer = node.ask("open " + processes.secret() + seed, PATIENCE);
+                seed = " " + answer.split(" ", -1)[0];
+                nodes.add(node);
+                ports.add(node.ask("serve", PATIENCE));
+            }
+            nodes.forEach(node -> node.ask("members " + (NODES - 1), PATIENCE));
+            write(WARM_UP_RATE, WARM_UP_WRITES);
+            for (int i = 1; i < NODES; i++) {
+                nodes.get(i).ask("rows " + rows, PATIENCE);
+                subscribe(i);
+            }
+            awaitEvents(1);
+            for (String rate : options.rates()) {
+                measure(Integer.parseInt(rate));
+            }
+        }
+    }
+
+    private void measure(int rate) throws IOException, InterruptedException {
+        int count = rate * options.seconds();
+        delays.clear();
+        long before = cpuNanos();
+        Latencies writes = write(rate, count);
+        awaitEvents(count);
+        report.line(rate + "/s cpu", "%.2f ms", (cpuNanos() - before) / 1e6 / count);
+        writes.print(rate + "/s write", report);
+        new Latencies(delays.stream().mapToLong(Long::longValue).toArray()).print(rate + "/s event", report);
+    }
+
+    private long cpuNanos() {
+        return nodes.stream()
+                .mapToLong(node -> Usage.parse(node.ask("usage", PATIENCE)).cpuNanos())
+                .sum();
+    }
+
+    private Latencies write(int rate, int count) throws IOException, InterruptedException {
+        long[] took = new long[count];
+        long period = TimeUnit.SECONDS.toNanos(1) / rate;
+        long start = System.nanoTime();
+        for (int i = 0; i < count; i++) {
+            rows++;
+            HttpRequest request =
+                    post(0, "transactions", "[[\"INSERT INTO item VALUES (?, 'text', 1)\", [" + rows + "]]]");
+            LockSupport.parkNanos(start + i * period - System.nanoTime());
+            long begun = System.nanoTime();
+            sent.put(rows, begun);
+            requireSuccess(client.send(request, HttpResponse.BodyHandlers.discarding()));
+            took[i] = System.nanoTime() - begun;
+        }
+        return new Latencies(took);
+    }
+
+    private void subscribe(int node) throws IOException, InterruptedException {
+        HttpResponse<Stream<String>> response = client.send(
+                post(node, "subscriptions", "[\"SELECT id, name FROM item\", []]"),
+                HttpResponse.BodyHandlers.ofLines());
+        requireSuccess(response);
+        Thread reader = new Thread(() -> read(response.body()), "subscriber-" + node);
+        reader.setDaemon(true);
+        reader.start();
+    }
+
+    private void read(Stream<String> lines) {
+        try (lines) {
+            lines.forEach(line -> {
+                long now = System.nanoTime();
+                Matcher inserted = INSERTED.matcher(line);
+                if (inserted.find()) {
+                    delays.add(now - sent.getOrDefault(Long.valueOf(inserted.group(1)), now));
+                    events.release();
+                } else if (line.startsWith("{\"eoq\"")) {
+                    events.release();
+                }
+            });
+        } catch (UncheckedIOException e) {
+            return; // the node has ended; if that is too early, events are missing
+        }
+    }
+
+    private void awaitEvents(int ofEach) throws InterruptedException {
+        if (!events.tryAcquire(ofEach * (NODES - 1), PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            throw new BenchmarkException(
+                    "the subscribers did not get all events within " + PATIENCE.toSeconds() + " s");
+        }
+    }
+
+    private HttpRequest post(int node, String path, String json) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(node) + "/v1/" + path))
+                .timeout(PATIENCE)
+                .header("content-type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(json))
+                .build();
+    }
+
+    private static void requireSuccess(HttpResponse<?> response) {
+        if (response.statusCode() != 200) {
+            throw new BenchmarkException(response.uri() + " answered with status " + response.statusCode());
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package dev.corrosion.benchmarks.cost;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.corrosion.benchmarks.Benchmarks;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("long")
+class HttpWriteBenchmarkTest {
+
+    @Test
+    void printsAllFigures() throws Exception {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        List<String> arguments = List.of("http-write", "--seconds", "1", "--rates", "20");
+
+        int status = Benchmarks.run(arguments, new PrintStream(out, true, StandardCharsets.UTF_8), System.err);
+
+        assertThat(status).isZero();
+        assertThat(out.toString(StandardCharsets.UTF_8)).contains("20/s cpu: ", "20/s write.p50: ", "20/s event.p99: ");
+    }
+}
