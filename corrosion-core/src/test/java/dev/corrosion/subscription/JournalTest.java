@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -251,6 +252,23 @@ class JournalTest {
 
         delivery("q").begin(new UUID(0, 2), rows);
         disk.flush();
+        assertThat(Objects.requireNonNull(load("q")).rows()).isEqualTo(rows);
+    }
+
+    /** A delivery holds its lock while it adds a task, for which it needs the lock of the queue. */
+    @Test
+    void storesLargeFirstResultWithoutTheLockOfTheDelivery() throws Exception {
+        List<ResultRow> rows = new ArrayList<>();
+        for (int i = 1; i <= 5000; i++) {
+            rows.add(row(i, "row"));
+        }
+        DurableDelivery delivery = delivery("q");
+        delivery.begin(new UUID(0, 1), rows);
+
+        synchronized (delivery) {
+            CompletableFuture.runAsync(disk::flush).get();
+        }
+
         assertThat(Objects.requireNonNull(load("q")).rows()).isEqualTo(rows);
     }
 
