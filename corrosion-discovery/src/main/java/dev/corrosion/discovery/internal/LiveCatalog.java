@@ -133,7 +133,12 @@ public final class LiveCatalog implements AutoCloseable {
         Throwable cause = failure;
         return new CorrosionException(
                 "The service catalogue is unavailable, because "
-                        + corrosion.unavailable().orElse(cause == null ? "it has not been read yet" : "reading it failed: " + cause.getMessage())
+                        + corrosion
+                                .unavailable()
+                                .orElse(
+                                        cause == null
+                                                ? "it has not been read yet"
+                                                : "reading it failed: " + cause.getMessage())
                         + ". With corrosion.readiness.wait-for=synced, the application waits for it before it accepts traffic",
                 cause);
     }
