@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * Row of the table {@code services}, with what the view {@code service_instances} adds. Any program may write to the table,
+ * Row of an instance, with what the view {@code service_instances} adds. Any program may write to the table,
  * so invalid values are expected.
  *
  * @param row its columns; the object that the subscription keeps as well

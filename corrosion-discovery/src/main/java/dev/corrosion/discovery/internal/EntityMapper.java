@@ -41,7 +41,7 @@ public final class EntityMapper {
 
     private EntityMapper() {}
 
-    /** @param row the columns {@link #NODE} */
+    /** Converts the columns {@link #NODE}. */
     public static Node node(Row row, Standing standing) {
         Map<String, String> metadata = map(text(row, "node_metadata"));
         putUnlessEmpty(metadata, "region", text(row, "node_region"));
@@ -69,7 +69,7 @@ public final class EntityMapper {
         };
     }
 
-    /** @param row the columns of {@code services}, and {@code checks} with an array of {@link #CHECK} */
+    /** Converts the columns of {@code services}, and a column {@code checks} with an array of {@link #CHECK}. */
     public static Instance instance(Row row, Node node, Standing standing, boolean chosen) {
         List<Check> checks = new ArrayList<>();
         checks.add(
