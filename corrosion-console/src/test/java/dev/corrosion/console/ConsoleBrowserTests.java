@@ -335,6 +335,7 @@ class ConsoleBrowserTests {
     void keyboardReachesEveryControl(String view) {
         logIn(WRITER);
         view(view, "");
+        await().until(() -> tab.isTrue("document.activeElement.id === 'main'")); // the view has its data
         String controls = "[...document.querySelectorAll('a, button, input, select, textarea, [tabindex=\"0\"]')]"
                 + ".filter(e => !e.disabled && e.checkVisibility())";
         int expected = tab.evaluate(controls + ".length").asInt();
