@@ -108,13 +108,18 @@ final class BlockingQueries {
         return request.response
                 .asMono()
                 .timeout(request.options.maxWait(), timedOut)
+                .doOnNext(response -> remove(request)) // before the client can ask again
                 .doFinally(signal -> remove(request));
     }
 
     private synchronized void remove(PendingRequest request) {
-        waiting.computeIfPresent(
-                request.lookup.scope(), (scope, all) -> all.remove(request) && all.isEmpty() ? null : all);
-        waitingCount--;
+        Set<PendingRequest> all = waiting.get(request.lookup.scope());
+        if (all != null && all.remove(request)) {
+            waitingCount--;
+            if (all.isEmpty()) {
+                waiting.remove(request.lookup.scope());
+            }
+        }
     }
 
     synchronized int waiting() {

@@ -199,6 +199,23 @@ class LookupOracleTests {
     }
 
     @Test
+    void answeredQueryLeavesItsPlaceBeforeTheClientKnows() throws Exception {
+        try (FakeCluster cluster = new FakeCluster()) {
+            Corrosion node = new RandomCatalogHistory(cluster, 1, SERVICES, statement -> {}).localNode();
+            try (LiveCatalog catalog = LiveCatalog.complete(node)) {
+                ConsulAgentApi api = api(node, catalog);
+                ApiResponse last = send(api, "catalog/services").block();
+                CompletableFuture<Integer> waiting =
+                        watch(api, "catalog/services", last).thenApply(answer -> api.waiting());
+
+                cluster.write(Statement.of("DELETE FROM services"));
+
+                assertThat(waiting.get()).isZero();
+            }
+        }
+    }
+
+    @Test
     void startsThoughTheCatalogueCannotBeRead() throws Exception {
         try (FakeCluster cluster = new FakeCluster()) {
             Corrosion node = new RandomCatalogHistory(cluster, 1, SERVICES, statement -> {}).localNode();
