@@ -407,6 +407,11 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         });
     }
 
+    /** Returns the number of registered instances. */
+    synchronized int size() {
+        return registered.size();
+    }
+
     /** Emits whenever {@link #restoreRows} may have rows to write. */
     Flux<?> rowChanges() {
         return writer.changes();

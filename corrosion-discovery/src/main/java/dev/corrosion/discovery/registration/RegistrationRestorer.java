@@ -4,6 +4,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
@@ -12,6 +13,9 @@ final class RegistrationRestorer {
 
     private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(100);
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(2);
+
+    /** A pass reads the row of each instance and holds up registrations, of which each would cause another pass. */
+    private static final Duration PAUSE_FOR_INSTANCE = Duration.ofMillis(4);
 
     private static final Logger log = LoggerFactory.getLogger(RegistrationRestorer.class);
 
@@ -23,12 +27,17 @@ final class RegistrationRestorer {
                 .onBackpressureLatest()
                 .publishOn(Schedulers.boundedElastic(), 1)
                 .doOnNext(rows -> registry.restoreRows())
+                .concatMap(rows -> pause(registry.size()), 0)
                 .retryWhen(Retry.backoff(Long.MAX_VALUE, MIN_RETRY_DELAY)
                         .maxBackoff(MAX_RETRY_DELAY)
                         .transientErrors(true)
                         .scheduler(Schedulers.boundedElastic()) // a retry reads the database
                         .doBeforeRetry(RegistrationRestorer::logFailure))
                 .subscribe();
+    }
+
+    private static Mono<?> pause(int instances) {
+        return instances <= 1 ? Mono.empty() : Mono.delay(PAUSE_FOR_INSTANCE.multipliedBy(instances));
     }
 
     /** Warns about the first of several failures in a row only. */
