@@ -22,6 +22,13 @@
       <version>${picocli.version}</version>
     </dependency>
     <dependency>
+      <!-- Only for the jar of an earlier version, when it runs with the libraries of this one. -->
+      <groupId>de.siegmar</groupId>
+      <artifactId>fastcsv</artifactId>
+      <version>4.1.0</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.pebbletemplates</groupId>
       <artifactId>pebble</artifactId>
       <version>${pebble.version}</version>

@@ -31,6 +31,7 @@
         <exclude>info.picocli:picocli</exclude>
         <exclude>io.pebbletemplates:pebble</exclude>
         <exclude>org.unbescape:unbescape</exclude>
+        <exclude>de.siegmar:fastcsv</exclude>
         <exclude>org.slf4j:slf4j-simple</exclude>
       </excludes>
     </dependencySet>

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.data;
 
+import java.util.Collection;
 import org.springframework.data.jdbc.core.dialect.JdbcDialect;
 import org.springframework.data.relational.core.sql.render.PostgresUpsertRenderContext;
 import org.springframework.data.relational.core.sql.render.UpsertRenderContext;
@@ -12,6 +13,12 @@ public class CorrosionJdbcDialect extends DialectWithoutUpsert implements JdbcDi
 
     /** Creates a dialect. */
     public CorrosionJdbcDialect() {}
+
+    /** Declared here, since the method that the compiler would add for the superclass has no generic type. */
+    @Override
+    public Collection<Object> getConverters() {
+        return ValueConverters.all();
+    }
 
     @Override
     public UpsertRenderContext getUpsertRenderContext() {
