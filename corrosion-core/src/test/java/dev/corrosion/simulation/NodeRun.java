@@ -131,6 +131,11 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
     }
 
     @Override
+    public long seed() {
+        return ((long) machine.address.hashCode() << Integer.SIZE) + machine.starts();
+    }
+
+    @Override
     public Database openDatabase(Path file, ConnectionSetup setup) {
         database = SimulatedDatabase.open(file, this, setup);
         return database;

@@ -33,6 +33,7 @@ class SameHistoryTest {
     private static final List<DiscoverySelector> SCENARIOS = List.of(
             selectIteration(selectMethod(SimulationTest.class, "convergesDespiteFaults", "long"), 0, 3),
             selectIteration(selectMethod(FleetTest.class, "keepsItsGuarantees", "long"), 0),
+            selectMethod(SubscriptionOracleTest.class, "matchesRepeatedQueries", Path.class.getName()),
             selectMethod(SharedWorkTest.class, "rollingRestartRepeatsNothing"),
             selectMethod(LeavingRowsTest.class, "rowsThatTheOwnerNeverSawAreDelivered"),
             selectMethod(ListenerNamesTest.class, "applicationsThatSharedANameKeepItsMarks"),

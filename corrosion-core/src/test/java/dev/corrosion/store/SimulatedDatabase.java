@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,11 @@ public final class SimulatedDatabase implements Database {
 
         /** Called after each commit and the update of state in memory. */
         void committed();
+
+        /** Returns the seed of SQL's {@code random()} in writes, which generates integer keys. */
+        default long seed() {
+            return 0;
+        }
     }
 
     private static final long CHECKPOINT_BYTES = 256 << 10;
@@ -60,6 +66,18 @@ public final class SimulatedDatabase implements Database {
         this.host = host;
         this.setup = setup;
         this.connection = ConnectionFactory.openWriter(file, Synchronous.NORMAL);
+        SplittableRandom random = new SplittableRandom(host.seed());
+        org.sqlite.Function.create(
+                connection,
+                "random",
+                new org.sqlite.Function() {
+                    @Override
+                    protected void xFunc() throws SQLException {
+                        result(random.nextLong());
+                    }
+                },
+                0,
+                0);
         setup.configure(connection);
         this.transaction = new Transaction(connection);
         this.reader = ConnectionFactory.openReader(file, ConnectionFactory.READER_CACHE_KIB);
