@@ -111,7 +111,7 @@ final class NodeGauges {
                 "Events handled, and transactions written",
                 Map.of("thread", "writer"),
                 parts.context().database().writerActivity().tasks()));
-        all.add(counter("corrosion.db.flushes", "Flushes of the write-ahead log for local writes", load.flushes()));
+        all.add(counter("corrosion.db.flushes", "Flushes of the write-ahead log", load.flushes()));
     }
 
     private void queues(List<NodeMetric> all, DatabaseLoad load, SubscriptionLoad subscriptions) {

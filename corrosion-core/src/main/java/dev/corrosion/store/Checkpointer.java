@@ -21,6 +21,18 @@ final class Checkpointer {
     /** Size to which the WAL is truncated when it restarts, and its growth between two checkpoints. */
     static final long STEP_BYTES = 8L << 20;
 
+    /**
+     * Growth beyond the truncated size at which a checkpoint is due. It is small, so that nearly all commits overwrite
+     * blocks that the file has: to flush a file that has grown takes longer.
+     */
+    static final long MARGIN_BYTES = 128L << 10;
+
+    /**
+     * Transactions after which the WAL is flushed in the background. A checkpoint flushes it first, and writes would wait
+     * for megabytes on a node that only receives.
+     */
+    static final int FLUSH_INTERVAL = 64;
+
     /** Size from which reads are paused for a moment, to empty the WAL if no long read is in progress. */
     static final long PAUSE_BYTES = 32L << 20;
 
@@ -50,10 +62,19 @@ final class Checkpointer {
     private final ReaderPool readers;
     private final FileGuard files;
     private final RunningCopies copies;
-    private long due = 2 * STEP_BYTES;
+    private final Runnable flushSoon;
+    private int unflushed;
+    private long due = nextAfter(0);
     private long last;
 
-    Checkpointer(Connection connection, Path wal, ReaderPool readers, FileGuard files, RunningCopies copies) {
+    Checkpointer(
+            Connection connection,
+            Path wal,
+            ReaderPool readers,
+            FileGuard files,
+            RunningCopies copies,
+            Runnable flushSoon) {
+        this.flushSoon = flushSoon;
         this.connection = connection;
         this.wal = wal;
         this.readers = readers;
@@ -67,6 +88,10 @@ final class Checkpointer {
      * @throws SQLException if the file or its disk is no longer reliable
      */
     void afterTransaction() throws SQLException {
+        if (++unflushed == FLUSH_INTERVAL) {
+            unflushed = 0;
+            flushSoon.run();
+        }
         long bytes = walBytes();
         if (bytes < last) {
             // The WAL has restarted: its file was truncated to one step and is filled from the start.
@@ -103,7 +128,7 @@ final class Checkpointer {
     }
 
     private static long nextAfter(long bytes) {
-        return Math.max(bytes, STEP_BYTES) + STEP_BYTES;
+        return bytes <= STEP_BYTES ? STEP_BYTES + MARGIN_BYTES : bytes + STEP_BYTES;
     }
 
     /**

@@ -7,7 +7,7 @@ import java.util.Optional;
  *
  * @param fileBytes size of the file without its WAL
  * @param walBytes size of the WAL
- * @param flushes number of times that the WAL was flushed to the disk for local writes
+ * @param flushes number of times that the WAL was flushed to the disk
  * @param localWaiting writes of the application that wait
  * @param maxLocalWaiting limit of these
  * @param appliedWaiting batches of changes from peers that wait

@@ -56,7 +56,8 @@ final class SqliteDatabase implements Database {
         this.watchdog = new Watchdog();
         Lock commits = new ReentrantLock();
         this.readers = new ReaderPool(file, files, watchdog, commits);
-        Checkpointer checkpoints = new Checkpointer(connection, wal(file), readers, files, copies);
+        Checkpointer checkpoints =
+                new Checkpointer(connection, wal(file), readers, files, copies, () -> whenDurable(() -> {}));
         this.writer = new WriterThread(connection, setup, watchdog, checkpoints, files, commits);
         this.flusher = wal == null ? null : new WalFlusher(wal, writer::end);
         files.start(new FileGuard.Listener() {

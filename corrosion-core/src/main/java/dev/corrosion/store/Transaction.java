@@ -29,8 +29,13 @@ final class Transaction implements SQLiteCommitListener {
     }
 
     void begin() throws SQLException {
-        run("BEGIN IMMEDIATE");
-        open(true);
+        driver.setAutoCommit(false);
+        try {
+            run("BEGIN IMMEDIATE");
+            open = true;
+        } finally {
+            open(open);
+        }
     }
 
     /** Starts the changes of one task, until {@link #releaseSavepoint} or {@link #rollBackToSavepoint}. */

@@ -2,6 +2,7 @@ package dev.corrosion.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Statement;
 import java.io.IOException;
@@ -55,7 +56,18 @@ class CheckpointerTest {
 
     @Test
     void walStaysSmallWithoutReads() throws IOException {
-        assertThat(write(40)).isLessThan(3 * Checkpointer.STEP_BYTES);
+        assertThat(write(40)).isLessThan(Checkpointer.STEP_BYTES + Checkpointer.MARGIN_BYTES + 2 * TRANSACTION_BYTES);
+    }
+
+    @Test
+    void walIsFlushedBeforeItsCheckpointAlthoughNobodyWaitsForIt() {
+        for (int i = 0; i < Checkpointer.FLUSH_INTERVAL; i++) {
+            test.database
+                    .writeInternal(c -> TestDatabase.run(c, "INSERT INTO large (bytes) VALUES (x'00')"))
+                    .join();
+        }
+
+        await().until(() -> test.database.load().flushes() > 0);
     }
 
     @Tag("long")
