@@ -175,7 +175,8 @@ public final class Broadcast {
                 continue;
             }
             OutgoingVersion item = new OutgoingVersion(id, part);
-            recent.add(item);
+            // Without trees, peers request a version from its origin.
+            recent.add(topology.isDirect() ? new OutgoingVersion(id) : item);
             missing.arrived(id);
             fresh.add(part);
             spread(item, now);

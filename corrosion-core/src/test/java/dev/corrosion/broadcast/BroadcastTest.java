@@ -233,6 +233,15 @@ class BroadcastTest {
     }
 
     @Test
+    void keepsNoChangesOfOthersInASmallCluster() {
+        view(SMALL);
+        broadcast.on(received(1, new Changes(List.of(part(1, 1, 10)))), now);
+
+        assertThat(sends(received(2, new Want(List.of(new VersionId(actor(1), 1))))))
+                .containsExactly(new Send(new VersionHead(actor(1), 1), List.of(address(2))));
+    }
+
+    @Test
     void forwardsHeadWhenVersionIsApplied() {
         view(LARGE);
         int origin = originRelayedBySelf();
