@@ -36,6 +36,12 @@ public record ReplicatedTable(
         untyped = Collections.unmodifiableSet(new LinkedHashSet<>(untyped));
     }
 
+    /** Tables are keys of maps on the path of each write; the hash of all columns would cost more than the lookup. */
+    @Override
+    public int hashCode() {
+        return name.hashCode();
+    }
+
     /** Returns the largest column number plus one. */
     int width() {
         return columnIds.stream().mapToInt(Integer::intValue).max().orElse(-1) + 1;

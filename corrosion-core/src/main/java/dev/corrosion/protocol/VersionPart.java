@@ -45,6 +45,10 @@ public record VersionPart(
 
     /** Returns the approximate size in memory and in a frame, in bytes. */
     public int estimatedBytes() {
-        return 40 + changes.stream().mapToInt(Change::estimatedBytes).sum();
+        int bytes = 40;
+        for (Change change : changes) {
+            bytes += change.estimatedBytes();
+        }
+        return bytes;
     }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -198,24 +199,34 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
             throw ApiException.badRequest("sessions need corrosion.http.port and a connection of their own: send"
                     + " Upgrade: " + SessionCodec.PROTOCOL + " by HTTP/1.1");
         }
-        String[] parts = path.split("/", -1);
-        boolean hasId = parts.length == 4 && !parts[3].isEmpty();
-        if (hasId && path.startsWith(SUBSCRIPTIONS + "/")) {
-            return new Route("GET", requests, (request, caller) -> subscriptions.resume(request, caller, parts[3]));
+        String subscription = lastSegment(path, SUBSCRIPTIONS + "/");
+        if (subscription != null) {
+            return new Route("GET", requests, (request, caller) -> subscriptions.resume(request, caller, subscription));
         }
-        if (hasId && path.startsWith(UPDATES)) {
-            return new Route("POST", requests, (request, caller) -> updates.follow(caller, parts[3]));
+        String table = lastSegment(path, UPDATES);
+        if (table != null) {
+            return new Route("POST", requests, (request, caller) -> updates.follow(caller, table));
         }
         for (ApiExtension extension : extensions) {
-            if (extension.roots().stream().anyMatch(path::startsWith)) {
-                return new Route(
-                        method,
-                        UNBOUNDED,
-                        (request, caller) -> extended(extension, request, caller),
-                        extension.needsData(method, path));
+            for (String root : extension.roots()) {
+                if (path.startsWith(root)) {
+                    return new Route(
+                            method,
+                            UNBOUNDED,
+                            (request, caller) -> extended(extension, request, caller),
+                            extension.needsData(method, path));
+                }
             }
         }
         throw ApiException.notFound("no such path: " + path);
+    }
+
+    /** Returns the one segment that follows a prefix, or null if the path is another one. */
+    private static @Nullable String lastSegment(String path, String prefix) {
+        int start = prefix.length();
+        return path.startsWith(prefix) && path.length() > start && path.indexOf('/', start) < 0
+                ? path.substring(start)
+                : null;
     }
 
     /** Releases the permit before the response, which may have to wait for a long time. */

@@ -318,10 +318,13 @@ public final class ApplyQueue {
 
     /** Returns the estimated heap size of a message. */
     static long bytes(Message message) {
-        return message instanceof Changes changes
-                ? changes.parts().stream()
-                        .mapToLong(VersionPart::estimatedBytes)
-                        .sum()
-                : OTHER_MESSAGE_BYTES;
+        if (!(message instanceof Changes changes)) {
+            return OTHER_MESSAGE_BYTES;
+        }
+        long bytes = 0;
+        for (VersionPart part : changes.parts()) {
+            bytes += part.estimatedBytes();
+        }
+        return bytes;
     }
 }

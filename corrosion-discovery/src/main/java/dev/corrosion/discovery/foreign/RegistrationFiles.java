@@ -35,6 +35,10 @@ final class RegistrationFiles {
 
     private static final String NODE = "node.json";
     private static final String SERVICE = "service-";
+
+    /** One that a failure has left behind is overwritten by the next change. */
+    private static final String TEMPORARY = "new.tmp";
+
     private static final Logger log = LoggerFactory.getLogger(RegistrationFiles.class);
 
     private final @Nullable Path directory;
@@ -141,17 +145,13 @@ final class RegistrationFiles {
                 Files.deleteIfExists(directory.resolve(name));
             } else {
                 FileMode.createPrivateDirectory(directory);
-                // Only its owner can read a temporary file. Headers of checks may be secret.
-                Path temporary = Files.createTempFile(directory, "new-", null);
-                try {
-                    try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
-                        out.write(JsonWriter.standard().writeToString(json).getBytes(StandardCharsets.UTF_8));
-                        out.getFD().sync();
-                    }
-                    Files.move(temporary, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-                } finally {
-                    Files.deleteIfExists(temporary);
+                Path temporary = directory.resolve(TEMPORARY);
+                FileMode.createPrivate(temporary); // headers of checks may be secret
+                try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
+                    out.write(JsonWriter.standard().writeToString(json).getBytes(StandardCharsets.UTF_8));
+                    out.getFD().sync();
                 }
+                Files.move(temporary, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
             }
         } catch (IOException e) {
             throw new CorrosionException(

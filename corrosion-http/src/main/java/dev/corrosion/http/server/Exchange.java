@@ -15,7 +15,9 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
 import io.netty.util.concurrent.Future;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -153,12 +155,17 @@ final class Exchange {
     }
 
     private void headers(HttpResponse head, ApiResponse response) {
-        response.headers().forEach((name, value) -> head.headers().set(name, value));
+        response.headers().forEach((name, value) -> head.headers().set(ascii(name), ascii(value)));
         if (!http2 && !keepsAlive) {
             head.headers().set(HttpHeaderNames.CONNECTION, "close");
         } else if (!http2 && !isChunked()) {
             head.headers().set(HttpHeaderNames.CONNECTION, "keep-alive");
         }
+    }
+
+    /** Netty checks and copies these bytes at once, but a string character by character. */
+    private static AsciiString ascii(String text) {
+        return new AsciiString(text.getBytes(StandardCharsets.ISO_8859_1), false);
     }
 
     private void answered() {
