@@ -34,6 +34,8 @@
 
   <modules>
     <module>corrosion-bom</module>
+    <module>corrosion-api</module>
+    <module>corrosion-common</module>
     <module>corrosion-core</module>
     <module>corrosion-client</module>
     <module>corrosion-spring-boot-starter</module>
@@ -41,6 +43,7 @@
     <module>corrosion-http</module>
     <module>corrosion-discovery</module>
     <module>corrosion-config</module>
+    <module>corrosion-spring-boot-starter-client</module>
     <module>corrosion-console</module>
     <module>corrosion-postgres</module>
     <module>corrosion-dns</module>
@@ -107,6 +110,16 @@
     <dependencies>
       <dependency>
         <groupId>dev.corrosion</groupId>
+        <artifactId>corrosion-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.corrosion</groupId>
+        <artifactId>corrosion-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.corrosion</groupId>
         <artifactId>corrosion-core</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -118,6 +131,11 @@
       <dependency>
         <groupId>dev.corrosion</groupId>
         <artifactId>corrosion-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.corrosion</groupId>
+        <artifactId>corrosion-spring-boot-starter-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -225,6 +243,13 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>${maven-jar-plugin.version}</version>
+          <configuration>
+            <archive>
+              <manifestEntries>
+                <Automatic-Module-Name>${java.module.name}</Automatic-Module-Name>
+              </manifestEntries>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>

@@ -11,6 +11,10 @@
   <name>Corrosion Agent</name>
   <description>A node as a program of its own, for all applications of a host</description>
 
+  <properties>
+    <java.module.name>dev.corrosion.agent</java.module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -12,6 +12,7 @@
   <description>What replication costs, measured against plain SQLite; not published</description>
 
   <properties>
+    <java.module.name>dev.corrosion.benchmarks</java.module.name>
     <test.has-long>true</test.has-long>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>

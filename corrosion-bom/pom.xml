@@ -16,6 +16,16 @@
     <dependencies>
       <dependency>
         <groupId>dev.corrosion</groupId>
+        <artifactId>corrosion-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.corrosion</groupId>
+        <artifactId>corrosion-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.corrosion</groupId>
         <artifactId>corrosion-core</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -27,6 +37,11 @@
       <dependency>
         <groupId>dev.corrosion</groupId>
         <artifactId>corrosion-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.corrosion</groupId>
+        <artifactId>corrosion-spring-boot-starter-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

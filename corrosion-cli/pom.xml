@@ -11,6 +11,10 @@
   <name>Corrosion Command Line</name>
   <description>Command line for operators: queries, status, configuration, import, export and templates</description>
 
+  <properties>
+    <java.module.name>dev.corrosion.cli</java.module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.corrosion</groupId>

@@ -11,8 +11,17 @@
   <name>Corrosion Client</name>
   <description>Client of an agent: the API of a node without a database of its own, and without native libraries</description>
 
+  <properties>
+    <java.module.name>dev.corrosion.client</java.module.name>
+  </properties>
+
   <dependencies>
     <dependency>
+      <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-common</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Not used here. Applications that depend on this module may rely on getting it. -->
       <groupId>dev.corrosion</groupId>
       <artifactId>corrosion-core</artifactId>
     </dependency>

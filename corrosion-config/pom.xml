@@ -12,6 +12,7 @@
   <description>Configuration of applications in a replicated table: spring.config.import=corrosion:</description>
 
   <properties>
+    <java.module.name>dev.corrosion.config</java.module.name>
     <test.has-long>true</test.has-long>
   </properties>
 

@@ -11,6 +11,10 @@
   <name>Corrosion Console</name>
   <description>A web page for operators: what is wrong, members, services, tables, live SQL</description>
 
+  <properties>
+    <java.module.name>dev.corrosion.console</java.module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.corrosion</groupId>

@@ -12,19 +12,18 @@
   <description>A SQLite database replicated between applications: CRDT tables, SWIM membership, QUIC transport</description>
 
   <properties>
+    <java.module.name>dev.corrosion.core</java.module.name>
     <test.has-long>true</test.has-long>
   </properties>
 
   <dependencies>
     <dependency>
-      <groupId>org.xerial</groupId>
-      <artifactId>sqlite-jdbc</artifactId>
+      <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-common</artifactId>
     </dependency>
     <dependency>
-      <!-- Value classes as parameters -->
-      <groupId>org.jetbrains.kotlin</groupId>
-      <artifactId>kotlin-reflect</artifactId>
-      <optional>true</optional>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -61,20 +60,8 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>io.projectreactor</groupId>
-      <artifactId>reactor-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.antlr</groupId>
       <artifactId>antlr4-runtime</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
     </dependency>
 
     <dependency>

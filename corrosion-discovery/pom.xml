@@ -12,6 +12,7 @@
   <description>Spring Cloud service discovery and registration on replicated tables</description>
 
   <properties>
+    <java.module.name>dev.corrosion.discovery</java.module.name>
     <test.has-long>true</test.has-long>
   </properties>
 

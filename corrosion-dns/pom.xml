@@ -11,6 +11,10 @@
   <name>Corrosion DNS</name>
   <description>The services of the cluster by DNS, with the names of Consul</description>
 
+  <properties>
+    <java.module.name>dev.corrosion.dns</java.module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.corrosion</groupId>

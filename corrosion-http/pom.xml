@@ -12,6 +12,7 @@
   <description>The node over HTTP: transactions, queries, subscriptions and updates for programs that are not Java</description>
 
   <properties>
+    <java.module.name>dev.corrosion.http</java.module.name>
     <test.has-long>true</test.has-long>
   </properties>
 

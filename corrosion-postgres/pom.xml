@@ -12,6 +12,7 @@
   <description>The node for programs that speak PostgreSQL: psql, JDBC, Grafana and drivers of other languages</description>
 
   <properties>
+    <java.module.name>dev.corrosion.postgres</java.module.name>
     <test.has-long>true</test.has-long>
   </properties>
 

@@ -11,6 +11,10 @@
   <name>Corrosion Spring Boot Starter Test</name>
   <description>Clusters in the memory of a test, with faults, and a private node for each Spring test</description>
 
+  <properties>
+    <java.module.name>dev.corrosion.test</java.module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.corrosion</groupId>

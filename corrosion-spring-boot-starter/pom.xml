@@ -12,6 +12,7 @@
   <description>A replicated SQLite database as Spring beans, with reactive queries, actuator endpoint, health and metrics</description>
 
   <properties>
+    <java.module.name>dev.corrosion.spring</java.module.name>
     <test.has-long>true</test.has-long>
     <jooq.java17.version>3.19.35</jooq.java17.version>
     <mybatis-spring.version>4.0.0</mybatis-spring.version>

@@ -12,6 +12,7 @@
   <description>Sample application: a gateway and two services with service discovery and replicated tables, and a web page that shows the cluster</description>
 
   <properties>
+    <java.module.name>dev.corrosion.sample</java.module.name>
     <kubernetes-models.version>24.0.0</kubernetes-models.version>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

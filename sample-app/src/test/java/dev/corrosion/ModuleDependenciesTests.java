@@ -33,44 +33,44 @@ class ModuleDependenciesTests {
             Map.entry(
                     "client",
                     Set.of(
-                            "dev.corrosion.store.BackupChecksum",
-                            "dev.corrosion.store.FileMode",
+                            "dev.corrosion.internal.BackupChecksum",
+                            "dev.corrosion.internal.FileMode",
                             "dev.corrosion.sql.SqlValues")),
             Map.entry(
                     "spring",
                     Set.of(
-                            "dev.corrosion.store.FileMode",
+                            "dev.corrosion.internal.FileMode",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.client",
                             "dev.corrosion.client.protocol.SessionCodec",
                             "dev.corrosion.sql.ValueClass",
                             "dev.corrosion.node.NodeProvider",
-                            "dev.corrosion.node.WriteSubmitter",
+                            "dev.corrosion.internal.WriteSubmitter",
                             "dev.corrosion.node.members.SeedRegistry",
                             "dev.corrosion.delivery")),
             Map.entry(
                     "http",
                     Set.of(
-                            "dev.corrosion.store.FileMode",
+                            "dev.corrosion.internal.FileMode",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.memory",
                             "dev.corrosion.client.protocol",
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.autoconfigure",
-                            "dev.corrosion.node.WriteSubmitter",
+                            "dev.corrosion.internal.WriteSubmitter",
                             "dev.corrosion.sql.ServiceCatalogue",
                             "dev.corrosion.sql.SqlToken",
                             "dev.corrosion.sql.SqlTokenizer",
-                            "dev.corrosion.store.OverloadedException")),
+                            "dev.corrosion.OverloadedException")),
             Map.entry(
                     "discovery",
                     Set.of(
-                            "dev.corrosion.store.FileMode",
+                            "dev.corrosion.internal.FileMode",
                             "dev.corrosion.client",
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.http",
-                            "dev.corrosion.store.OverloadedException")),
+                            "dev.corrosion.OverloadedException")),
             Map.entry("config", Set.of("dev.corrosion.spring", "dev.corrosion.spring.autoconfigure")),
             Map.entry(
                     "console",
@@ -115,8 +115,8 @@ class ModuleDependenciesTests {
             Map.entry(
                     "cli",
                     Set.of(
-                            "dev.corrosion.store.BackupChecksum",
-                            "dev.corrosion.store.FileMode",
+                            "dev.corrosion.internal.BackupChecksum",
+                            "dev.corrosion.internal.FileMode",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.client",
                             "dev.corrosion.sql.SqlToken",

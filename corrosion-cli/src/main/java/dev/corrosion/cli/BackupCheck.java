@@ -2,7 +2,7 @@ package dev.corrosion.cli;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
-import dev.corrosion.store.BackupChecksum;
+import dev.corrosion.internal.BackupChecksum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

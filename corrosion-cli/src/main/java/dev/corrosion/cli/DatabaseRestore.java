@@ -1,8 +1,8 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.store.BackupChecksum;
-import dev.corrosion.store.FileMode;
+import dev.corrosion.internal.BackupChecksum;
+import dev.corrosion.internal.FileMode;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.client.CorrosionClient;
-import dev.corrosion.store.FileMode;
+import dev.corrosion.internal.FileMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 /** Command line for operators. */
+@Internal
 @NullMarked
 package dev.corrosion.cli;
 
+import dev.corrosion.Internal;
 import org.jspecify.annotations.NullMarked;

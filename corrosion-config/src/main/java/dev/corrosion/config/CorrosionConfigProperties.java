@@ -1,5 +1,6 @@
 package dev.corrosion.config;
 
+import dev.corrosion.Internal;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -18,6 +19,7 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
  *     does not wait.
  */
 @ConfigurationProperties("corrosion.config")
+@Internal
 public record CorrosionConfigProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue List<String> name,

@@ -1,7 +1,7 @@
 package dev.corrosion.crdt;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.store.FileMode;
+import dev.corrosion.internal.FileMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

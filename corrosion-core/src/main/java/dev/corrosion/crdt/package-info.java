@@ -6,7 +6,9 @@
  * (odd means it does), and a cell is decided by its column version, then by its value, then by the actor. No clock of
  * any machine is involved.
  */
+@Internal
 @NullMarked
 package dev.corrosion.crdt;
 
+import dev.corrosion.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -2,7 +2,9 @@
  * Extensions of the protocol, which allow nodes of different versions to run in one cluster. {@link
  * dev.corrosion.feature.Feature} describes how to add a message or a field.
  */
+@Internal
 @NullMarked
 package dev.corrosion.feature;
 
+import dev.corrosion.Internal;
 import org.jspecify.annotations.NullMarked;

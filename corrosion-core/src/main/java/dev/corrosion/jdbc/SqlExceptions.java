@@ -1,7 +1,7 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.OverloadedException;
 import dev.corrosion.store.DatabaseClosedException;
-import dev.corrosion.store.OverloadedException;
 import dev.corrosion.store.SqlErrors;
 import java.sql.SQLDataException;
 import java.sql.SQLException;

@@ -5,7 +5,9 @@
  * Protocol", DSN 2002, and A. Dadgar, J. Phillips, J. Currey, "Lifeguard: Local Health Awareness for More Accurate
  * Failure Detection", 2018.
  */
+@Internal
 @NullMarked
 package dev.corrosion.membership;
 
+import dev.corrosion.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -24,6 +24,7 @@ import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.jdbc.DataSources;
 import dev.corrosion.node.antientropy.AntiEntropy;
 import dev.corrosion.node.antientropy.SyncProgress;

@@ -2,7 +2,9 @@
  * Incremental maintenance of query results: analysis of a SELECT, the maintained result with its changes, and the
  * routing of changed rows to the affected queries.
  */
+@Internal
 @NullMarked
 package dev.corrosion.query;
 
+import dev.corrosion.Internal;
 import org.jspecify.annotations.NullMarked;

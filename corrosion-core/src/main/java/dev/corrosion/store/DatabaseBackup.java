@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.FileMode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -1,6 +1,7 @@
 package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.OverloadedException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.OverloadedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;

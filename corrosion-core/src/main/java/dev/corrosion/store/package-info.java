@@ -2,7 +2,9 @@
  * SQLite database of a node: one writer thread, a pool of readers, checkpoints, and protection of the files.
  * Independent of replication.
  */
+@Internal
 @NullMarked
 package dev.corrosion.store;
 
+import dev.corrosion.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -2,6 +2,7 @@ package dev.corrosion.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.internal.BackupChecksum;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.OverloadedException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package dev.corrosion.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.OverloadedException;
 import dev.corrosion.Statement;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
@@ -38,6 +39,7 @@ import reactor.core.scheduler.Schedulers;
  * they are partitioned, but before membership forgets that they are down. A deleted node that is still running
  * registers again.
  */
+@Internal
 public final class AbsentNodeReaper implements AutoCloseable {
 
     /** Time for applications to connect again after a restart of their agent. */

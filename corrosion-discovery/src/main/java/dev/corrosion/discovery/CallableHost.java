@@ -1,9 +1,11 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.Internal;
 import java.net.URI;
 import java.net.URISyntaxException;
 
 /** Validates hosts under which instances are registered. */
+@Internal
 public final class CallableHost {
 
     private CallableHost() {}

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.Internal;
 import dev.corrosion.discovery.internal.NodeAvailability;
 import dev.corrosion.spring.CorrosionSchema;
 import java.util.Locale;
@@ -19,6 +20,7 @@ import java.util.Locale;
  * instances that callers should choose from. {@link CorrosionDiscovery} applies the same rules in memory and gives the
  * same answers. The views compare service names without regard to case.
  */
+@Internal
 public final class CatalogTables {
 
     /** Value of the column {@code source} for instances of applications that use a node as their agent. */

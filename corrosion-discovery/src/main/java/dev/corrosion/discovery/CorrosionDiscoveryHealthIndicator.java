@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.Internal;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.cloud.client.discovery.health.DiscoveryHealthIndicator;
 
@@ -7,6 +8,7 @@ import org.springframework.cloud.client.discovery.health.DiscoveryHealthIndicato
  * Contributes {@code corrosion} to Spring Cloud's discovery health: UP while the snapshot of the catalogue is being
  * updated.
  */
+@Internal
 public final class CorrosionDiscoveryHealthIndicator implements DiscoveryHealthIndicator {
 
     private final CorrosionDiscovery discovery;

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.Internal;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,6 +22,7 @@ import reactor.core.scheduler.Schedulers;
  * <p>Runs in the phase of the node, which starts first and stops last, so that requests in progress during shutdown
  * still find instances.
  */
+@Internal
 public final class DiscoveryEventPublisher implements SmartLifecycle {
 
     /** Capacity for tasks of the single subscription, which has one at a time. */

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.Internal;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
@@ -7,6 +8,7 @@ import java.util.regex.Pattern;
  * Values of the column {@code instance_id}. The key of a row is the ID of its instance, or that ID with a random suffix if
  * another process or an earlier agent may still write or delete the row with the plain ID.
  */
+@Internal
 public final class InstanceKey {
 
     private static final int DIGITS = 12;

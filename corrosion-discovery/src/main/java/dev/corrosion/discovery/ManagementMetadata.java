@@ -1,6 +1,9 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.Internal;
+
 /** Keys of the metadata that says where the actuator of an instance is. Spring Boot Admin defines the first five. */
+@Internal
 public final class ManagementMetadata {
 
     public static final String SCHEME = "management.scheme";

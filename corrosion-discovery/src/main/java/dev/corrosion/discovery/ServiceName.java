@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.Internal;
 import java.net.IDN;
 import java.text.Normalizer;
 import java.util.Locale;
@@ -9,6 +10,7 @@ import java.util.regex.Pattern;
  * Normalizes and compares service names. Callers use them as hosts in URIs such as {@code http://orders/}, so a service
  * is registered under a valid host name, and lookups accept other spellings of it.
  */
+@Internal
 public final class ServiceName {
 
     private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?");

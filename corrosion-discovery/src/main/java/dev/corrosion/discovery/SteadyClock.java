@@ -1,11 +1,13 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.Internal;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 
 /** Source of clocks that measure how long something has lasted. For the packages of this module. */
+@Internal
 public final class SteadyClock {
 
     private SteadyClock() {}

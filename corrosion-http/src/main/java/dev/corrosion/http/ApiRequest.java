@@ -1,5 +1,6 @@
 package dev.corrosion.http;
 
+import dev.corrosion.Internal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Request that a server passes to {@link HttpApi#handle}. Each instance is handled once. */
+@Internal
 public interface ApiRequest {
 
     /** Returns the HTTP method, such as {@code POST}. */

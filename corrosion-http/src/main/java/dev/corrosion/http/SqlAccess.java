@@ -1,6 +1,7 @@
 package dev.corrosion.http;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import dev.corrosion.Statement;
 import dev.corrosion.http.AccessToken.Scope;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All methods throw an {@link ApiException} with status 403 if the client does not have the permission.
  */
+@Internal
 public final class SqlAccess {
 
     private final ReadAccess reads;

@@ -2,6 +2,7 @@ package dev.corrosion.http;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.OverloadedException;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.Columns;
@@ -12,7 +13,6 @@ import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.http.AccessToken.Scope;
 import dev.corrosion.memory.HeapFullException;
-import dev.corrosion.store.OverloadedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

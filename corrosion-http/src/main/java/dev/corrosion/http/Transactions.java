@@ -2,13 +2,13 @@ package dev.corrosion.http;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.OverloadedException;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.memory.HeapFullException;
-import dev.corrosion.node.WriteSubmitter;
-import dev.corrosion.store.OverloadedException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

@@ -2,12 +2,14 @@ package dev.corrosion.spring;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Internal;
 import dev.corrosion.SchemaPlan;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Applies the schema files of the application again while it runs, for example after an operator has added one. */
+@Internal
 public final class SchemaReloader {
 
     private static final Logger log = LoggerFactory.getLogger(SchemaReloader.class);

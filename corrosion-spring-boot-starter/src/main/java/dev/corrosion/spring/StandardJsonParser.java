@@ -1,5 +1,6 @@
 package dev.corrosion.spring;
 
+import dev.corrosion.Internal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import tools.jackson.core.json.JsonFactory;
  * JSON parser that reads all of JSON in every application. Without Jackson's databind module, the one of Spring Boot's factory
  * does not support escape sequences, nor colons in property names.
  */
+@Internal
 public final class StandardJsonParser implements JsonParser {
 
     /** Has no state. */

@@ -1,7 +1,7 @@
 package dev.corrosion.cli.template;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.store.FileMode;
+import dev.corrosion.internal.FileMode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;

@@ -1,5 +1,6 @@
 package dev.corrosion.console.autoconfigure;
 
+import dev.corrosion.Internal;
 import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -13,6 +14,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     operations. Clients with a token may if it has the scope write.
  */
 @ConfigurationProperties("corrosion.console")
+@Internal
 public record CorrosionConsoleProperties(
         @DefaultValue("false") boolean enabled,
         @DefaultValue("/corrosion") String path,

@@ -2,8 +2,8 @@ package dev.corrosion.node.snapshot;
 
 import dev.corrosion.Backup;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.BackupChecksum;
 import dev.corrosion.node.runtime.Futures;
-import dev.corrosion.store.BackupChecksum;
 import dev.corrosion.store.CopyProgress;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseBackup;

@@ -3,7 +3,9 @@
  *
  * <p>All state belongs to a single event loop. Other threads submit tasks to it.
  */
+@Internal
 @NullMarked
 package dev.corrosion.transport.quic;
 
+import dev.corrosion.Internal;
 import org.jspecify.annotations.NullMarked;

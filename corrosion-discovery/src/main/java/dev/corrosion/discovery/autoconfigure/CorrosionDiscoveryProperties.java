@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.autoconfigure;
 
+import dev.corrosion.Internal;
 import dev.corrosion.discovery.DiscoveryOptions;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +33,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param configServer Discovery of Spring Cloud Config Servers during startup.
  */
 @ConfigurationProperties("corrosion.discovery")
+@Internal
 public record CorrosionDiscoveryProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue("0") int order,

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.autoconfigure;
 
+import dev.corrosion.Internal;
 import dev.corrosion.discovery.ServiceStatus;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +50,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param management Registration of a management server with its own port.
  */
 @ConfigurationProperties("corrosion.discovery")
+@Internal
 public record CorrosionRegistrationProperties(
         @DefaultValue("true") boolean register,
         @DefaultValue("true") boolean deregister,

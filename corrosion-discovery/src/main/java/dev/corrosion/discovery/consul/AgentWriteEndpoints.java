@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.consul;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.OverloadedException;
 import dev.corrosion.discovery.foreign.CheckStatus;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.discovery.foreign.ForeignService;
@@ -11,7 +12,6 @@ import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
 import dev.corrosion.http.ApiResponse;
-import dev.corrosion.store.OverloadedException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.OverloadedException;
 import dev.corrosion.discovery.internal.Catalog;
 import dev.corrosion.discovery.internal.CatalogView;
 import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.discovery.internal.LookupMemory;
-import dev.corrosion.store.OverloadedException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.OverloadedException;
 import dev.corrosion.http.ApiResponse;
-import dev.corrosion.store.OverloadedException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,8 +2,8 @@ package dev.corrosion.discovery.foreign;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.discovery.foreign.ServiceColumns.Values;
+import dev.corrosion.internal.FileMode;
 import dev.corrosion.spring.StandardJsonParser;
-import dev.corrosion.store.FileMode;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

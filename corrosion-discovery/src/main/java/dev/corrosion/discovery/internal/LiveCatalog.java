@@ -2,8 +2,8 @@ package dev.corrosion.discovery.internal;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.OverloadedException;
 import dev.corrosion.WriteResult;
-import dev.corrosion.store.OverloadedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

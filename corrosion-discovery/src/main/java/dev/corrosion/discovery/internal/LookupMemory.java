@@ -1,7 +1,7 @@
 package dev.corrosion.discovery.internal;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.store.OverloadedException;
+import dev.corrosion.OverloadedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.Internal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param networkIsConfigured whether any property of {@code inetutils} that affects {@code firstOfMachine} is set
  * @param firstOfMachine returns the address found by {@code inetutils}
  */
+@Internal
 public record AdvertisedHost(
         @Nullable String hostname,
         @Nullable String ipAddress,

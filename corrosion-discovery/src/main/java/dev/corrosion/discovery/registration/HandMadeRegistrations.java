@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.Internal;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,6 +12,7 @@ import reactor.core.publisher.Mono;
  * restores them if the context is started again. Stops after {@link CorrosionAutoServiceRegistration}, which manages
  * its own registrations.
  */
+@Internal
 public final class HandMadeRegistrations implements SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(HandMadeRegistrations.class);

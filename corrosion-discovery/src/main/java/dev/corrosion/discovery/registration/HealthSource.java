@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.Internal;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -10,6 +11,7 @@ import java.util.function.Consumer;
  * @param interval time between two checks
  * @param timeout maximum duration of a check, after which the instance counts as DOWN
  */
+@Internal
 public record HealthSource(ApplicationHealth health, Duration interval, Duration timeout) {
 
     HealthMonitor monitor(Consumer<HealthReport> listener) {

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.Internal;
 import java.util.List;
 import java.util.Map;
 
@@ -13,6 +14,7 @@ import java.util.Map;
  * @param version version of Corrosion, or an empty string
  * @param metadata additional information for operators and queries
  */
+@Internal
 public record Machine(
         String host, List<String> addresses, String region, String zone, String version, Map<String, String> metadata) {
 

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.Internal;
 import dev.corrosion.IpNetwork;
 import java.net.InetAddress;
 
@@ -9,6 +10,7 @@ import java.net.InetAddress;
  * @param address an address in the network
  * @param bits length of the prefix
  */
+@Internal
 public record Network(InetAddress address, int bits) {
 
     public Network {

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -10,6 +11,7 @@ import org.springframework.cloud.client.serviceregistry.RegistrationManagementLi
 /**
  * Calls the {@link RegistrationLifecycle} beans in order. An exception aborts a registration, but not a deregistration.
  */
+@Internal
 public final class RegistrationCallbacks {
 
     private static final Logger log = LoggerFactory.getLogger(RegistrationCallbacks.class);

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.Internal;
 import dev.corrosion.discovery.registration.CatalogWriter.DeregistrationResult;
 import java.time.Duration;
 
@@ -12,6 +13,7 @@ import java.time.Duration;
  * @param failFast whether a failed registration fails the start of the application; if not, it is retried
  * @param deregisterDelay maximum time for which the application keeps serving after its deregistration
  */
+@Internal
 public record RegistrationRules(boolean automatic, boolean deregister, boolean failFast, Duration deregisterDelay) {
 
     /**

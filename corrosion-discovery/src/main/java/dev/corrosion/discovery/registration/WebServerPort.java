@@ -1,9 +1,11 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.Internal;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationListener;
 
 /** Records the ports of the web server and of a management server with its own port. */
+@Internal
 public final class WebServerPort implements ApplicationListener<WebServerInitializedEvent> {
 
     private static final String MANAGEMENT = "management";

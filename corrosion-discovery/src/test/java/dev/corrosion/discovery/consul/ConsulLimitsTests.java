@@ -3,8 +3,8 @@ package dev.corrosion.discovery.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.OverloadedException;
 import dev.corrosion.http.ApiResponse;
-import dev.corrosion.store.OverloadedException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
-import dev.corrosion.store.FileMode;
+import dev.corrosion.internal.FileMode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.http.HttpResponse;

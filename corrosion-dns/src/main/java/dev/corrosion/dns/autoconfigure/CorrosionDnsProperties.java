@@ -1,5 +1,6 @@
 package dev.corrosion.dns.autoconfigure;
 
+import dev.corrosion.Internal;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param limits Limits of answers and connections.
  */
 @ConfigurationProperties("corrosion.dns")
+@Internal
 public record CorrosionDnsProperties(
         @Nullable Integer port,
         @DefaultValue("127.0.0.1") String host,

@@ -7,7 +7,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
-import dev.corrosion.node.WriteSubmitter;
+import dev.corrosion.internal.WriteSubmitter;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.URI;

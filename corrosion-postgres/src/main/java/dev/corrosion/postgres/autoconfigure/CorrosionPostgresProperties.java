@@ -2,6 +2,7 @@ package dev.corrosion.postgres.autoconfigure;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DurationRange;
+import dev.corrosion.Internal;
 import dev.corrosion.http.AccessToken;
 import dev.corrosion.postgres.server.PostgresLimits;
 import dev.corrosion.postgres.server.PostgresOptions;
@@ -24,6 +25,7 @@ import org.springframework.util.unit.DataSize;
  * @param limits Limits of connections and statements.
  */
 @ConfigurationProperties("corrosion.postgres")
+@Internal
 public record CorrosionPostgresProperties(
         @Nullable Integer port,
         @DefaultValue("127.0.0.1") String host,

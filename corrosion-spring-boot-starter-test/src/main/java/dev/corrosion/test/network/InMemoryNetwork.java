@@ -1,6 +1,7 @@
 package dev.corrosion.test.network;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.Internal;
 import dev.corrosion.feature.Software;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
@@ -16,6 +17,7 @@ import java.util.function.UnaryOperator;
  * <p>Random faults depend on the seed: the n-th datagram in a direction is lost in all networks with the same seed or
  * in none. Thread-safe.
  */
+@Internal
 public final class InMemoryNetwork implements AutoCloseable {
 
     private final Wires wires;

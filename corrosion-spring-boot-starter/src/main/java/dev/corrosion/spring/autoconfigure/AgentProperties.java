@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Internal;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param agentTimeout Maximum time to wait for an agent at the start, and for an answer later.
  */
 @ConfigurationProperties("corrosion")
+@Internal
 public record AgentProperties(
         @DefaultValue List<String> agent,
         @Nullable String agentToken,

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Internal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +19,7 @@ import org.springframework.util.ClassUtils;
  * Ends the start where Corrosion cannot work with a Spring Boot before version 4. As a filter of auto-configurations, it
  * runs when all properties are known and before any bean exists. It must use only what Spring Boot 2.7 has, too.
  */
+@Internal
 public final class BootVersionCheck implements AutoConfigurationImportFilter, EnvironmentAware {
 
     static final String ADVICE =

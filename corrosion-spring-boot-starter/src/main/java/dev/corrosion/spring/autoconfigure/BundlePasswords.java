@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Internal;
 import dev.corrosion.Secrets;
 import java.util.List;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -9,6 +10,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 /**
  * Detects unresolved placeholders in the passwords of an SSL bundle. The key store would only report a wrong password.
  */
+@Internal
 public final class BundlePasswords {
 
     private static final List<String> PASSWORDS = List.of(

@@ -2,6 +2,7 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.Internal;
 import dev.corrosion.MembershipOptions;
 import dev.corrosion.MembershipPreset;
 import dev.corrosion.SubscriptionLimits;
@@ -34,6 +35,7 @@ import org.springframework.util.unit.DataSize;
  * @param readiness Condition for accepting traffic.
  */
 @ConfigurationProperties("corrosion")
+@Internal
 public record CorrosionProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue Node node,

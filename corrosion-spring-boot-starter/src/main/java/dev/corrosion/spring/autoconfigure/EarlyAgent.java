@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
@@ -9,6 +10,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.io.ResourceLoader;
 
 /** Access to the agent of an application before its context exists, for configuration that is stored there. */
+@Internal
 public final class EarlyAgent {
 
     private EarlyAgent() {}

@@ -3,6 +3,7 @@ package dev.corrosion.spring.autoconfigure;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Internal;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
@@ -26,6 +27,7 @@ import org.sqlite.SQLiteConfig;
  * Access to the node's database before the application context exists, for configuration that is stored in it. During
  * ahead-of-time processing the database is neither opened nor read, because its content only matters at run time.
  */
+@Internal
 public final class EarlyDatabase {
 
     private static final int BUSY_TIMEOUT_MILLIS = 5_000;

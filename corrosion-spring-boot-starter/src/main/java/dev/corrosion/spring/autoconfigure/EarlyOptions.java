@@ -1,6 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Internal;
 import dev.corrosion.spring.CorrosionSchema;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
  * would customize them ({@link CorrosionConnectionDetails}, {@link CorrosionOptionsCustomizer}, {@link
  * CorrosionSchema}) are not available yet.
  */
+@Internal
 public final class EarlyOptions {
 
     private static final String PREFIX = "corrosion";

@@ -20,7 +20,7 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
-import dev.corrosion.node.WriteSubmitter;
+import dev.corrosion.internal.WriteSubmitter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package dev.corrosion.spring.backup;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.store.FileMode;
+import dev.corrosion.internal.FileMode;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;

@@ -3,7 +3,7 @@ package dev.corrosion.spring.backup;
 import dev.corrosion.Backup;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
-import dev.corrosion.store.FileMode;
+import dev.corrosion.internal.FileMode;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Clock;

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.listener;
 
+import dev.corrosion.Internal;
 import dev.corrosion.Statement;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ import org.springframework.util.ClassUtils;
  * Finds methods with {@link CorrosionListener}. They are collected while beans are created and registered after all
  * singletons have been created, so that the search does not create the node early.
  */
+@Internal
 public final class CorrosionListenerPostProcessor implements BeanPostProcessor, SmartInitializingSingleton {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionListenerPostProcessor.class);

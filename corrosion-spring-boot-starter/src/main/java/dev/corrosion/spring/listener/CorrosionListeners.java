@@ -2,6 +2,7 @@ package dev.corrosion.spring.listener;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Internal;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.delivery.CorrosionDeliveryNode;
@@ -25,6 +26,7 @@ import reactor.core.scheduler.Schedulers;
  * after the web server, and stops among the first, while all beans that the methods use are still available. The stop
  * waits for running calls for up to {@code spring.lifecycle.timeout-per-shutdown-phase}.
  */
+@Internal
 public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
 
     /** Maximum number of threads. Additional listeners share them. */

@@ -1,7 +1,7 @@
 package dev.corrosion.spring.listener;
 
 import dev.corrosion.SubscriptionOptions.Position;
-import dev.corrosion.store.FileMode;
+import dev.corrosion.internal.FileMode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.listener;
 
+import dev.corrosion.Internal;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
  * <p>Is not {@link org.springframework.core.Ordered}, so that it comes after other post-processors and its advice before theirs:
  * behind {@code @Async}, a call would no longer be recognized.
  */
+@Internal
 public final class ScheduledCallPostProcessor
         implements SmartInstantiationAwareBeanPostProcessor,
                 DestructionAwareBeanPostProcessor,

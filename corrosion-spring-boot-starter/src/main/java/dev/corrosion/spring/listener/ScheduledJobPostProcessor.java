@@ -1,5 +1,6 @@
 package dev.corrosion.spring.listener;
 
+import dev.corrosion.Internal;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Collections;
@@ -40,6 +41,7 @@ import org.springframework.util.ClassUtils;
  * Takes the place of Spring's processor of {@link Scheduled}. For methods with {@link OncePerCluster} it schedules a request for a
  * run instead of the method, so their beans need no proxy. Finding methods and reading schedules is left to Spring.
  */
+@Internal
 public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProcessor {
 
     private static final Logger log = LoggerFactory.getLogger(ScheduledJobPostProcessor.class);

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.listener;
 
+import dev.corrosion.Internal;
 import dev.corrosion.delivery.ApplicationDelivery;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** What happens in the listeners whose changes one instance handles, for those who measure it. Thread-safe. */
+@Internal
 public final class SharedCalls {
 
     /** Learns about listeners and their calls. */

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.observation;
 
+import dev.corrosion.Internal;
 import dev.corrosion.Statement;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
@@ -11,6 +12,7 @@ import reactor.util.context.ContextView;
 /**
  * Creates the observations of statements. Thread-safe, and without noticeable cost if there is no observation handler.
  */
+@Internal
 public final class StatementObservations {
 
     /** Instance without observations. */

@@ -3,7 +3,7 @@ package dev.corrosion.spring.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.SubscriptionOptions.Position;
-import dev.corrosion.store.FileMode;
+import dev.corrosion.internal.FileMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

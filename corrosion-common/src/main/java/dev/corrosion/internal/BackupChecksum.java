@@ -1,4 +1,4 @@
-package dev.corrosion.store;
+package dev.corrosion.internal;
 
 import java.io.IOException;
 import java.io.InputStream;

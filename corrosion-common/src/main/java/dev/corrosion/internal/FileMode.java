@@ -1,4 +1,4 @@
-package dev.corrosion.store;
+package dev.corrosion.internal;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -42,7 +42,7 @@ public record FileMode(Set<PosixFilePermission> permissions) {
     }
 
     /** Returns the mode of a file. */
-    static FileMode of(Path file) throws IOException {
+    public static FileMode of(Path file) throws IOException {
         return isSupported(file) ? new FileMode(Files.getPosixFilePermissions(file)) : PRIVATE;
     }
 

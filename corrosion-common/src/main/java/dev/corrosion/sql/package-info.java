@@ -3,7 +3,9 @@
  * database file; only {@link dev.corrosion.sql.InsertStatement} reads the columns of a table, from a connection that it
  * is given.
  */
+@Internal
 @NullMarked
 package dev.corrosion.sql;
 
+import dev.corrosion.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,4 @@
-package dev.corrosion.store;
-
-import dev.corrosion.CorrosionException;
+package dev.corrosion;
 
 /** Too many tasks wait for the database. Nothing was written; retry later. */
 public class OverloadedException extends CorrosionException {

@@ -1,4 +1,4 @@
-package dev.corrosion.node;
+package dev.corrosion.internal;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
