@@ -80,9 +80,9 @@ public record CorrosionProperties(
      * @param synchronous Durability of committed transactions after a power failure.
      * @param writeTimeout Maximum time for a write to wait and run. A write that takes longer is rolled back and fails.
      * @param queryTimeout Maximum time for a query to wait and run. A query that takes longer is cancelled and fails.
-     * @param tombstoneRetention Minimum time to keep the tombstone of a deleted row after all members have received it.
-     *     A node that was offline for longer and has been forgotten by the others must start with an empty data
-     *     directory.
+     * @param tombstoneRetention Minimum time to keep the tombstone of a deleted row. It is also kept until all members
+     *     have received it. A node that was away for longer and has missed the deletion takes over a copy of a member's
+     *     database and merges its own writes into it.
      * @param keepIdentity Whether a database that was copied, moved to another disk or restored from a backup keeps its
      *     actor ID instead of getting a new one. Enable this only if the original is gone for good and was not written
      *     to after the copy was made.
