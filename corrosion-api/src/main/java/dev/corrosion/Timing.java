@@ -7,48 +7,38 @@ import java.util.Map;
  * name.
  */
 public enum Timing {
-    /** Replication lag of pushed versions: from the commit at the author to the commit here. */
-    REPLICATION_PUSHED(
-            "corrosion.replication.lag",
-            "path",
-            "pushed",
-            "From the commit at the author to the commit here, by both their clocks"),
+    /** Replication lag of pushed versions: from the commit at the author to the commit here, by their clocks. */
+    REPLICATION_PUSHED("corrosion.replication.lag", "path", "pushed", "Replication lag"),
 
     /** Replication lag of versions fetched by anti-entropy. */
-    REPLICATION_FETCHED(
-            "corrosion.replication.lag",
-            "path",
-            "fetched",
-            "From the commit at the author to the commit here, by both their clocks"),
+    REPLICATION_FETCHED("corrosion.replication.lag", "path", "fetched", "Replication lag"),
 
     /** Time that a local write waits for the writer. */
-    COMMIT_WAIT("corrosion.commit.wait", "", "", "From the call of a local write to its turn at the writer"),
+    COMMIT_WAIT("corrosion.commit.wait", "", "", "Write queue time"),
 
     /** Duration of a local write, including its wait. */
-    COMMIT("corrosion.commit", "", "", "From the call of a local write to its commit"),
+    COMMIT("corrosion.commit", "", "", "Write latency"),
 
     /** Duration of applying a batch of remote versions, including its wait. */
-    APPLY("corrosion.apply", "", "", "What a batch of versions of others takes at the writer, its wait included"),
+    APPLY("corrosion.apply", "", "", "Batch apply latency"),
 
     /** Comparison with a peer, without the fetches that follow. */
-    SYNC_ROUND("corrosion.sync.round", "result", "completed", "Comparisons with peers"),
+    SYNC_ROUND("corrosion.sync.round", "result", "completed", "Sync round duration"),
 
     /** Failed comparison with a peer. */
-    SYNC_ROUND_FAILED("corrosion.sync.round", "result", "failed", "Comparisons with peers"),
+    SYNC_ROUND_FAILED("corrosion.sync.round", "result", "failed", "Sync round duration"),
 
     /** Fetch of missing versions from a peer, until they are applied. */
-    SYNC_FETCH("corrosion.sync.fetch", "result", "completed", "Fetches of missing versions, until they are applied"),
+    SYNC_FETCH("corrosion.sync.fetch", "result", "completed", "Sync fetch duration"),
 
     /** Failed fetch; everything received until then is kept. */
-    SYNC_FETCH_FAILED(
-            "corrosion.sync.fetch", "result", "failed", "Fetches of missing versions, until they are applied"),
+    SYNC_FETCH_FAILED("corrosion.sync.fetch", "result", "failed", "Sync fetch duration"),
 
     /** Time from a commit until all affected queries are up to date. */
-    SUBSCRIPTION_LAG("corrosion.subscription.lag", "", "", "From a commit here to when its queries have followed it"),
+    SUBSCRIPTION_LAG("corrosion.subscription.lag", "", "", "Subscription lag"),
 
     /** Complete or partial evaluation of a subscribed query. */
-    SUBSCRIPTION_EVALUATION(
-            "corrosion.subscription.evaluation", "", "", "Evaluations of queries that are subscribed to");
+    SUBSCRIPTION_EVALUATION("corrosion.subscription.evaluation", "", "", "Subscription query time");
 
     private final String meter;
     private final String tag;

@@ -31,11 +31,11 @@ final class FollowLimit {
             long rows = database.run(count, row -> row.getLong(1)).get(0);
             if (rows > ROWS) {
                 throw ApiException.badRequest("the result has more than " + ROWS
-                        + " rows, too many to follow: add a condition or LIMIT, or run it without following changes");
+                        + " rows, too many for live updates: add a condition or LIMIT, or turn them off");
             }
         } catch (SQLTimeoutException e) {
             throw ApiException.badRequest("the query takes more than " + Database.SECONDS
-                    + " s, too long to follow: run it without following changes");
+                    + " s, too long for live updates: run it with live updates turned off");
         } catch (SQLException e) {
             return new Fields(); // the subscription reports it, with its place in the query
         }

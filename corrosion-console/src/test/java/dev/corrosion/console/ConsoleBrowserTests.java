@@ -253,8 +253,8 @@ class ConsoleBrowserTests {
 
         failAndOpen("rock 'n' roll");
         application.mailer().failing = false;
-        tab.click("[aria-label=\"Deliver again: eu, 'rock ''n'' roll'\"]");
-        await().until(() -> tab.text("dialog").contains("Deliver 1 change again?"));
+        tab.click("[aria-label=\"Retry: eu, 'rock ''n'' roll'\"]");
+        await().until(() -> tab.text("dialog").contains("Retry 1 change?"));
         assertThat(application.mailer().mailed).isEmpty();
         tab.screenshot(TARGET.resolve("console-retry.png"));
         tab.click("dialog .primary");

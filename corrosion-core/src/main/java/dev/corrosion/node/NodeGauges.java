@@ -49,7 +49,7 @@ final class NodeGauges {
         all.add(gauge(
                 "corrosion.stalled",
                 "",
-                "Threads that have been busy with one task for too long",
+                "Stalled threads, busy with a single task for too long",
                 parts.stalls().stalled().size()));
         return all;
     }
@@ -87,14 +87,14 @@ final class NodeGauges {
         all.add(gauge(
                 "corrosion.db.size",
                 BYTES,
-                "The database file with its write-ahead log",
+                "Database size, including the write-ahead log",
                 load.fileBytes() + load.walBytes()));
-        all.add(gauge("corrosion.db.wal.size", BYTES, "The write-ahead log", load.walBytes()));
+        all.add(gauge("corrosion.db.wal.size", BYTES, "Write-ahead log size", load.walBytes()));
         OptionalLong tombstones = survey.tombstones();
         all.add(gauge(
                 "corrosion.tombstones",
                 "",
-                "Tombstones, as counted within the last minutes",
+                "Tombstone count, sampled within the last minutes",
                 tombstones.isPresent() ? (double) tombstones.getAsLong() : Double.NaN));
     }
 
@@ -103,12 +103,12 @@ final class NodeGauges {
         String tasks = "corrosion.thread.tasks";
         all.add(counter(
                 tasks,
-                "Events handled, and transactions written",
+                "Event loop tasks and writer transactions",
                 Map.of("thread", "node"),
                 parts.context().loop().occupation().tasks()));
         all.add(counter(
                 tasks,
-                "Events handled, and transactions written",
+                "Event loop tasks and writer transactions",
                 Map.of("thread", "writer"),
                 parts.context().database().writerActivity().tasks()));
         all.add(counter("corrosion.db.flushes", "Flushes of the write-ahead log", load.flushes()));
@@ -116,12 +116,12 @@ final class NodeGauges {
 
     private void queues(List<NodeMetric> all, DatabaseLoad load, SubscriptionLoad subscriptions) {
         for (NodeActivity.Queue queue : ActivityReport.queues(parts, load, subscriptions)) {
-            all.add(tagged("corrosion.queue.length", "", "Waiting entries", "queue", queue.name(), queue.length()));
-            all.add(tagged("corrosion.queue.size", BYTES, "Waiting bytes", "queue", queue.name(), queue.bytes()));
+            all.add(tagged("corrosion.queue.length", "", "Queue length", "queue", queue.name(), queue.length()));
+            all.add(tagged("corrosion.queue.size", BYTES, "Queued bytes", "queue", queue.name(), queue.bytes()));
             all.add(tagged(
                     "corrosion.queue.usage",
                     "",
-                    "Fill level of the queue from 0 to 1, by the stricter of its limits",
+                    "Queue utilization from 0 to 1, relative to the stricter limit",
                     "queue",
                     queue.name(),
                     queue.usage()));
@@ -134,7 +134,7 @@ final class NodeGauges {
         all.add(gauge(
                 "corrosion.subscription.journal.size",
                 BYTES,
-                "The journal of durable subscriptions, with its write-ahead log",
+                "Durable subscription journal size, including its write-ahead log",
                 load.journalBytes()));
     }
 
@@ -147,9 +147,9 @@ final class NodeGauges {
         all.add(gauge(
                 "corrosion.synced",
                 "",
-                "1 once everything is here that the first peer had when it was compared",
+                "1 once the initial sync with the first peer is complete, otherwise 0",
                 sync.synced() ? 1 : 0));
-        all.add(gauge("corrosion.sync.age", "seconds", "Time since the last completed comparison with a peer", age));
+        all.add(gauge("corrosion.sync.age", "seconds", "Time since the last completed sync round", age));
     }
 
     private void links(List<NodeMetric> all) {

@@ -22,7 +22,7 @@ async function send(method, path, body, type, signal) {
     return await fetch('api/' + path, { method, headers, body, signal, cache: 'no-store' });
   } catch (e) {
     if (signal?.aborted) throw e;
-    throw new ApiError(0, 'The node does not answer. It may be stopping, or the network is down.');
+    throw new ApiError(0, 'The node is unreachable. It may be shutting down, or the network is down.');
   }
 }
 

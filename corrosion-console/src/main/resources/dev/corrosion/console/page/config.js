@@ -33,8 +33,8 @@ const HISTORY = [
   { title: 'Time', cell: change => time(change.at) },
   { title: 'Key', className: 'mono', cell: change => change.key },
   { title: 'Application', cell: scope },
-  { title: 'Change', cell: change => (change.deleted ? 'deleted' : change.writes > 1 ? `written, ${count(change.writes)} times in all` : 'written') },
-  { title: 'By', cell: change => change.node }
+  { title: 'Change', cell: change => (change.deleted ? 'deleted' : change.writes > 1 ? `written (${count(change.writes)} writes in total)` : 'written') },
+  { title: 'Node', cell: change => change.node }
 ];
 
 /** Configuration that applications import, and when it was last changed. */
@@ -45,7 +45,7 @@ export function showConfig() {
   });
   const show = list.show.bind(list);
   list.show = answer => {
-    if (!list.at) replace(history, answer.history.length ? table('Latest changes', HISTORY, answer.history.map(named)) : h('p', { className: 'empty' }, 'None.'));
+    if (!list.at) replace(history, answer.history.length ? table('Latest changes', HISTORY, answer.history.map(named)) : h('p', { className: 'empty' }, 'No changes.'));
     show(answer);
   };
   let loaded = false;

@@ -11,15 +11,15 @@ const literal = text => `'${text.replaceAll("'", "''")}'`;
 /** What an operator can do. Each becomes a statement that is tried first, and written after a confirmation. */
 const ACTIONS = {
   retry: {
-    label: 'Deliver again', all: 'Deliver all again', sql: where => `UPDATE ${TABLE} SET retry = 1 ${where}`,
-    title: rows => `Deliver ${plural(rows, 'change')} again?`,
-    help: 'The method is called again, by one instance. A change that fails as often as before comes back here.',
-    done: rows => `${plural(rows, 'change')} delivered again.`
+    label: 'Retry', all: 'Retry all', sql: where => `UPDATE ${TABLE} SET retry = 1 ${where}`,
+    title: rows => `Retry ${plural(rows, 'change')}?`,
+    help: 'One instance calls the listener again. A change that uses up its attempts again returns to this list.',
+    done: rows => `${plural(rows, 'change')} queued for retry.`
   },
   forget: {
     label: 'Forget', all: 'Forget all', sql: where => `DELETE FROM ${TABLE} ${where}`, danger: true,
     title: rows => `Forget ${plural(rows, 'change')}?`,
-    help: 'The method is not called for it, unless the row changes again. This cannot be undone.',
+    help: 'The listener is not called again unless the row changes again. This cannot be undone.',
     done: rows => `${plural(rows, 'change')} forgotten.`
   }
 };
@@ -33,19 +33,19 @@ export class FailedChanges {
     this.reason = h('p', { className: 'note' });
     this.all = h('div', { className: 'bar' }, Object.values(ACTIONS).map(action => this.button(action, action.all)));
     this.list = new PagedList({
-      view: 'failures', position: 'after', filter: 'Key, error or content', parameters: () => ({ listener }),
-      empty: 'No failed changes.', render: ({ rows }) => table('Failed changes', this.columns(), rows)
+      view: 'failures', position: 'after', filter: 'Key, error or payload', parameters: () => ({ listener }),
+      empty: 'No failed deliveries.', render: ({ rows }) => table('Failed deliveries', this.columns(), rows)
     });
-    this.element = h('div', {}, h('h2', {}, 'Failed changes'), this.reason, this.all, this.result, this.list.element);
+    this.element = h('div', {}, h('h2', {}, 'Failed deliveries'), this.reason, this.all, this.result, this.list.element);
   }
 
   columns() {
     return [
-      { title: 'Row', className: 'mono', cell: row => row.key },
-      { title: 'Error, content', className: 'mono wide', cell: row => h('div', {}, row.error, h('small', {}, row.content)) },
-      { title: 'Failed', className: 'time', cell: row => h('div', {}, row.at && time(row.at),
+      { title: 'Row key', className: 'mono', cell: row => row.key },
+      { title: 'Error and payload', className: 'mono wide', cell: row => h('div', {}, row.error, h('small', {}, row.content)) },
+      { title: 'Failed at', className: 'time', cell: row => h('div', {}, row.at && time(row.at),
         h('small', {}, `${row.change}, ${plural(row.attempts, 'attempt')}`)) },
-      { title: 'Action', cell: row => (row.retry ? 'waits for an instance' : h('div', { className: 'actions' },
+      { title: 'Action', cell: row => (row.retry ? 'retry pending' : h('div', { className: 'actions' },
         Object.values(ACTIONS).map(action => this.button(action, action.label, row.key)))) }
     ];
   }
@@ -74,10 +74,10 @@ export class FailedChanges {
     const sql = action.sql(`WHERE listener = ${literal(this.listener)}${key === undefined ? ' AND retry = 0' : ` AND row_key = ${literal(key)}`}`);
     try {
       const { rows } = await put('write', {}, sql);
-      if (rows === 0) this.result.textContent = 'There is nothing to change any more.';
+      if (rows === 0) this.result.textContent = 'No matching failed deliveries remain.';
       else if (await confirm(sql, { ...action, title: action.title(rows) })) {
         const { committed } = await put('write', { rows }, sql);
-        this.result.textContent = committed ? action.done(rows) : 'Nothing was written, since the failed changes are others now. Try again.';
+        this.result.textContent = committed ? action.done(rows) : 'Nothing was written, because the failed deliveries have changed. Try again.';
       }
       await this.load();
       this.result.focus(); // the button may be gone

@@ -3,13 +3,13 @@ import { count, plural, since, time } from './format.js';
 import { PagedList, table } from './list.js';
 import { FailedChanges } from './failures.js';
 
-const running = instances => (instances ? state('up', plural(instances, 'instance')) : state('down', 'no instance'));
+const running = instances => (instances ? state('up', plural(instances, 'instance')) : state('down', 'no instances'));
 
 const LISTENERS = [
   { title: 'Listener', cell: listener => link(listener.name, 'listener', listener.name) },
   { title: 'Running', cell: listener => running(listener.instances) },
-  { title: 'Failed', cell: listener => (listener.failed ? state('down', plural(listener.failed, 'change')) : 'none') },
-  { title: 'Handled rows', className: 'number', cell: listener => count(listener.handled) }
+  { title: 'Failed deliveries', cell: listener => (listener.failed ? state('down', plural(listener.failed, 'change')) : 'none') },
+  { title: 'Processed rows', className: 'number', cell: listener => count(listener.handled) }
 ];
 
 /** Listeners whose changes one instance of the application handles. */
@@ -19,16 +19,16 @@ export function showListeners() {
   });
   return {
     element: h('section', { 'aria-labelledby': 'title' }, h('h1', { id: 'title' }, 'Listeners'),
-      h('p', { className: 'note' }, 'Methods whose changes are handled by one instance of the application. Handled rows are remembered',
-        ' until they leave the result.'), list.element),
+      h('p', { className: 'note' }, 'Listeners that process each change on one instance of the application. Processed rows are tracked',
+        ' until they leave the query result.'), list.element),
     refresh: () => list.refresh()
   };
 }
 
 const RUNS = [
   { title: 'Node', cell: run => run.node },
-  { title: 'Running', cell: run => `for ${since(run.since)}` },
-  { title: 'Since', cell: run => time(run.since) }
+  { title: 'Uptime', cell: run => since(run.since) },
+  { title: 'Started', cell: run => time(run.since) }
 ];
 
 /** What a listener has failed to handle, and its instances. */
@@ -36,7 +36,7 @@ export function showListener(node, name = '') {
   const failed = new FailedChanges(name);
   const runs = new PagedList({
     view: 'runs', filter: 'Node', parameters: () => ({ listener: name }),
-    empty: 'None: its changes wait until an instance is started.', render: ({ rows }) => table('Instances', RUNS, rows)
+    empty: 'No instance is running. Changes are pending until one starts.', render: ({ rows }) => table('Instances', RUNS, rows)
   });
   return {
     element: h('div', {}, h('section', { 'aria-labelledby': 'title' }, h('p', { className: 'path' }, link('Listeners', 'listeners')),

@@ -7,10 +7,10 @@ const COLUMNS = [
   { title: 'State', cell: member => state(member.state) },
   { title: 'Region', cell: member => member.region || '–' },
   { title: 'Address', className: 'mono', cell: member => member.address },
-  { title: 'Round trip', className: 'number', cell: member => millis(member.roundTripMillis) },
+  { title: 'Round-trip time', className: 'number', cell: member => millis(member.roundTripMillis) },
   { title: 'Missing versions', className: 'number', cell: member => count(member.missing) },
-  { title: 'Software', cell: member => member.software ?? 'unknown' },
-  { title: 'Running', className: 'number', cell: member => (member.state === 'alive' || member.state === 'suspect' ? since(member.startedAt) : '–') }
+  { title: 'Software version', cell: member => member.software ?? 'unknown' },
+  { title: 'Uptime', className: 'number', cell: member => (member.state === 'alive' || member.state === 'suspect' ? since(member.startedAt) : '–') }
 ];
 
 /** The other nodes of the cluster, as this one sees them. */
@@ -21,8 +21,8 @@ export function showMembers() {
   });
   return {
     element: h('section', { 'aria-labelledby': 'title' }, h('h1', { id: 'title' }, 'Members'),
-      h('p', { className: 'note' }, 'The other nodes, as this one sees them; nodes that do not answer come first. ',
-        'Missing versions are changes of a node that have not arrived here.'), list.element),
+      h('p', { className: 'note' }, 'The other nodes, as seen from this node. Unreachable nodes are listed first. ',
+        'Missing versions are transactions of a node that have not been replicated here yet.'), list.element),
     refresh: () => list.refresh()
   };
 }

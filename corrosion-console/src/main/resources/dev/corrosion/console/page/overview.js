@@ -26,7 +26,7 @@ function verdict({ attention }) {
   const problems = attention.filter(item => item.level === 'problem').length;
   const warnings = attention.length - problems;
   const text = problems ? `${plural(problems, 'problem')}${warnings ? `, ${plural(warnings, 'warning')}` : ''}`
-    : warnings ? `The node works, with ${plural(warnings, 'warning')}` : 'All is well';
+    : warnings ? `Operational, with ${plural(warnings, 'warning')}` : 'All is well';
   return h('h1', { id: 'verdict', className: problems ? 'bad' : warnings ? 'warn' : 'good', role: 'heading', 'aria-level': '1' }, text);
 }
 
@@ -39,12 +39,12 @@ const target = ({ name, service }) => (service ? [`Instances of ${service}`, nam
 
 function numbers(node) {
   const facts = [
-    ['Nodes', `${count(node.present)} of ${count(node.members)}`, node.present === node.members ? 'all answer' : 'answer'],
-    ['Data', node.missing ? plural(node.missing, 'version') + ' missing' : node.synced ? 'Up to date' : 'First synchronization',
-      node.lastSync ? `compared ${since(node.lastSync)} ago` : 'not compared yet'],
-    ['Replication lag', node.lagMillis ? millis(node.lagMillis) : '–', node.lagMillis ? '99 % of the last changes' : 'nothing arrived lately'],
-    ['Database', bytes(node.databaseBytes), node.freeBytes === null ? '' : bytes(node.freeBytes) + ' free on disk'],
-    ['Running', since(node.startedAt), 'version ' + node.software]
+    ['Nodes', `${count(node.present)} of ${count(node.members)}`, node.present === node.members ? 'all reachable' : 'reachable'],
+    ['Sync status', node.missing ? plural(node.missing, 'version') + ' missing' : node.synced ? 'Up to date' : 'Initial sync',
+      node.lastSync ? `last sync ${since(node.lastSync)} ago` : 'not synced yet'],
+    ['Replication lag', node.lagMillis ? millis(node.lagMillis) : '–', node.lagMillis ? 'p99 of recent changes' : 'no recent changes'],
+    ['Database size', bytes(node.databaseBytes), node.freeBytes === null ? '' : bytes(node.freeBytes) + ' free on disk'],
+    ['Uptime', since(node.startedAt), 'version ' + node.software]
   ];
   return h('dl', { className: 'facts' }, facts.map(([name, value, note]) =>
     h('div', {}, h('dt', {}, name), h('dd', {}, h('span', { className: 'value' }, value), h('small', {}, note)))));
@@ -54,29 +54,29 @@ function details(node) {
   const versions = Object.entries(node.versions);
   const full = node.queues.filter(queue => queue.usage >= FULL);
   return h('section', { 'aria-labelledby': 'timings' },
-    h('h2', { id: 'timings' }, 'The last two minutes'),
-    node.latencies.length === 0 ? h('p', { className: 'empty' }, 'Nothing was measured.') : timings(node.latencies),
+    h('h2', { id: 'timings' }, 'Latency in the last two minutes'),
+    node.latencies.length === 0 ? h('p', { className: 'empty' }, 'No samples.') : timings(node.latencies),
     h('dl', { className: 'pairs' },
-      pair('Queues', full.length ? full.map(queue => `${queue.name} is ${Math.round(queue.usage * 100)} % full`).join(', ') : 'none is more than half full'),
-      pair('Versions', versions.map(([version, nodes]) => `${version} on ${plural(nodes, 'node')}`).join(', ')),
+      pair('Queues', full.length ? full.map(queue => `${queue.name} is ${Math.round(queue.usage * 100)} % full`).join(', ') : 'all below 50 % of capacity'),
+      pair('Software', versions.map(([version, nodes]) => `${version} on ${plural(nodes, 'node')}`).join(', ')),
       pair('Security', node.security + (node.certificateExpires ? `; the certificate expires on ${time(node.certificateExpires)}` : '')),
-      pair('File', node.database),
+      pair('Database file', node.database),
       pair('Node ID', node.id)));
 }
 
 const pair = (name, value) => h('div', {}, h('dt', {}, name), h('dd', {}, value));
 
-const timings = latencies => h('div', { className: 'scroll', role: 'region', 'aria-label': 'Durations', tabIndex: 0 }, h('table', {},
-  h('caption', { className: 'visually-hidden' }, 'Durations'),
-  h('thead', {}, h('tr', {}, ...['Operation', 'Median', '99 %', 'Longest'].map((name, i) =>
+const timings = latencies => h('div', { className: 'scroll', role: 'region', 'aria-label': 'Latencies', tabIndex: 0 }, h('table', {},
+  h('caption', { className: 'visually-hidden' }, 'Latencies'),
+  h('thead', {}, h('tr', {}, ...['Operation', 'Median', 'p99', 'Max'].map((name, i) =>
     h('th', { scope: 'col', className: i ? 'number' : '' }, name)))),
   h('tbody', {}, latencies.map(latency => h('tr', {},
     h('th', { scope: 'row' }, latency.name + (latency.kind ? ` (${latency.kind})` : '')),
     ...[latency.median, latency.p99, latency.max].map(value => h('td', { className: 'number' }, millis(value))))))));
 
 const OPERATIONS = {
-  rejoin: ['Join again', 'Looks up the seed nodes and connects to them, after a network failure.'],
-  verify: ['Compare the data', 'Compares all rows with those of another node, and repairs rows that differ.']
+  rejoin: ['Rejoin cluster', 'Resolves the seed nodes and reconnects to them. Use it after a network failure.'],
+  verify: ['Verify data', 'Compares all rows with those of another node, and repairs rows that differ.']
 };
 
 /** Buttons that start an operation of the node. */

@@ -5,10 +5,10 @@ import { PagedList, table } from './list.js';
 const SERVICES = [
   { title: 'Service', cell: service => h('span', {}, link(service.name, 'instances', service.name),
     service.namespace === 'default' ? null : h('small', {}, service.namespace)) },
-  { title: 'Called', className: 'number', cell: service => count(service.up || service.spare) },
-  { title: 'In reserve', className: 'number', cell: service => count(service.up ? service.spare : 0) },
-  { title: 'Not called', className: 'number', cell: service => count(service.out) },
-  { title: 'State', cell: service => (service.up ? state('up', 'well') : service.spare ? state('suspect', 'only doubtful instances') : state('down', 'no instance to call')) }
+  { title: 'Active', className: 'number', cell: service => count(service.up || service.spare) },
+  { title: 'Standby', className: 'number', cell: service => count(service.up ? service.spare : 0) },
+  { title: 'Unavailable', className: 'number', cell: service => count(service.out) },
+  { title: 'State', cell: service => (service.up ? state('up', 'available') : service.spare ? state('suspect', 'degraded') : state('down', 'unavailable')) }
 ];
 
 /** Services with the numbers of their instances. */
@@ -18,13 +18,14 @@ export function showServices() {
   });
   return {
     element: h('section', { 'aria-labelledby': 'title' }, h('h1', { id: 'title' }, 'Services'),
-      h('p', { className: 'note' }, 'Instances in reserve are called only while no instance is up. ', link('All instances', 'instances')),
+      h('p', { className: 'note' }, 'Active instances receive traffic. Standby instances become active only while no instance is up;',
+        ' the service is then degraded. ', link('All instances', 'instances')),
       list.element),
     refresh: () => list.refresh()
   };
 }
 
-const STANDINGS = { UP: ['up', 'called'], SUSPECT: ['suspect', 'in reserve'], KEPT: ['suspect', 'in reserve'], OUT: ['down', 'not called'] };
+const STANDINGS = { UP: ['up', 'active'], SUSPECT: ['suspect', 'standby'], KEPT: ['suspect', 'standby'], OUT: ['down', 'unavailable'] };
 
 const INSTANCES = [
   { title: 'Instance', className: 'mono', cell: instance => h('div', {}, instance.id,
@@ -45,7 +46,7 @@ export function showInstances(node, service = '') {
     view: 'instances', position: 'after', filter: 'ID, address, node, zone or version',
     parameters: () => ({ service, only: only.checked ? 'out' : '' }),
     render: ({ rows }) => table('Instances', INSTANCES, rows)
-  }).add(h('label', { className: 'check' }, only, ' Only those not called'));
+  }).add(h('label', { className: 'check' }, only, ' Unavailable only'));
   only.onchange = () => list.restart();
   return {
     element: h('section', { 'aria-labelledby': 'title' }, h('p', { className: 'path' }, link('Services', 'services')),

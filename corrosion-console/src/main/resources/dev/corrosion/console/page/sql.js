@@ -36,12 +36,12 @@ class SqlView {
       this.stop();
       this.status.textContent = 'Stopped. ' + this.status.textContent;
     } }, 'Stop');
-    this.exporting = h('button', { type: 'button', id: 'sql-export', onclick: () => this.export() }, 'Save as CSV');
+    this.exporting = h('button', { type: 'button', id: 'sql-export', onclick: () => this.export() }, 'Export CSV');
     this.mode = h('p', { className: 'note', id: 'sql-mode' });
     const form = h('form', { id: 'sql' }, h('label', { htmlFor: 'query' }, 'Statement'), this.input,
       h('div', { className: 'bar' }, h('button', { className: 'primary' }, 'Run'), this.stopping, this.exporting,
-        h('label', { className: 'check' }, this.live, ' Follow changes')),
-      h('p', { className: 'note', id: 'sql-help' }, 'Ctrl+Enter runs the statement on the local copy of the database.'),
+        h('label', { className: 'check' }, this.live, ' Live updates')),
+      h('p', { className: 'note', id: 'sql-help' }, 'Ctrl+Enter runs the statement on the local replica.'),
       this.mode, this.error);
     form.onsubmit = event => {
       event.preventDefault();
@@ -55,7 +55,7 @@ class SqlView {
 
   permit(readOnly) {
     this.readOnly = readOnly;
-    this.mode.textContent = readOnly ? `Read-only: ${readOnly}.` : 'INSERT, UPDATE and DELETE ask before they change anything.';
+    this.mode.textContent = readOnly ? `Read-only: ${readOnly}.` : 'INSERT, UPDATE and DELETE require confirmation.';
   }
 
   stop() {
@@ -97,11 +97,11 @@ class SqlView {
       if (message.eoq) ended = true;
       if (message.eoq) result.end(live ? 'Live' : 'Done');
       if (result.rows.size + result.waiting.size > MAX_LIVE) {
-        result.end(`Stopped after ${count(MAX_LIVE)} rows; add a condition or LIMIT. Saving as CSV gets more`);
+        result.end(`Stopped after ${count(MAX_LIVE)} rows; add a condition or LIMIT. A CSV export can hold more rows`);
         mine.abort();
       }
     });
-    if (live && ended) result.end('The node has ended the subscription. Last state');
+    if (live && ended) result.end('The node closed the subscription. Last result');
   }
 
   async write() {
@@ -112,7 +112,7 @@ class SqlView {
     if (rows === 0 || !await confirmWrite(sql, rows)) return;
     const answer = await put('write', { rows }, sql);
     this.status.textContent = answer.committed ? `Done: ${plural(rows, 'row')} changed.`
-      : `Nothing was written: the statement now concerns ${plural(answer.rows, 'row')} instead of ${count(rows)}. Run it again.`;
+      : `Nothing was written: the statement now affects ${plural(answer.rows, 'row')} instead of ${count(rows)}. Run it again.`;
   }
 
   /** Shows an error. If it names a place in the statement, that is selected. */
@@ -145,7 +145,7 @@ class SqlView {
       });
       if (rows === 0 && failure) throw new Error(failure);
       save('corrosion.csv', parts);
-      this.status.textContent = failure ? `The file is incomplete, with ${plural(rows, 'row')}: ${failure}.` : `Saved ${plural(rows, 'row')}.`;
+      this.status.textContent = failure ? `The file is incomplete, with ${plural(rows, 'row')}: ${failure}.` : `Exported ${plural(rows, 'row')}.`;
     } catch (e) {
       if (!mine.signal.aborted) this.fail(e.message);
     }

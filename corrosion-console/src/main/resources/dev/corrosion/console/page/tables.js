@@ -17,10 +17,10 @@ export function showTables() {
   const list = new PagedList({
     view: 'tables', filter: 'Table',
     render: ({ rows, countedAt }) => {
-      counted.textContent = `Counted ${since(countedAt)} ago. Tombstones are records of deleted rows. The size includes indexes, not the metadata of the replication.`;
+      counted.textContent = `Counted ${since(countedAt)} ago. Tombstones are records of deleted rows. The size includes indexes, but not replication metadata.`;
       return table('Tables', TABLES, rows);
     }
-  }).add(h('button', { type: 'button', onclick: () => list.refresh() }, 'Count again'));
+  }).add(h('button', { type: 'button', onclick: () => list.refresh() }, 'Refresh'));
   const element = h('section', { 'aria-labelledby': 'title' }, h('h1', { id: 'title' }, 'Tables'), counted, list.element);
   let loaded = false;
   return { element, refresh: async () => {
@@ -34,7 +34,7 @@ const COMPARISONS = { contains: 'contains', equal: '=', less: '<', greater: '>',
 /** Rows of a table in the order of its primary key. */
 export function showRows(node, name) {
   const column = h('select', { 'aria-label': 'Column' }, h('option', { value: '' }, 'All rows'));
-  const comparison = h('select', { 'aria-label': 'Comparison' },
+  const comparison = h('select', { 'aria-label': 'Operator' },
     Object.entries(COMPARISONS).map(([value, text]) => h('option', { value }, text)));
   const value = h('input', { 'aria-label': 'Value', placeholder: 'Value', autocomplete: 'off', spellcheck: false });
   const query = h('p', { className: 'note' });
@@ -48,7 +48,7 @@ export function showRows(node, name) {
   });
   const show = list.show.bind(list);
   list.show = answer => {
-    query.replaceChildren(link('Open in the SQL view', 'sql', answer.sql), ' to change the query or to export it.');
+    query.replaceChildren(link('Open in the SQL view', 'sql', answer.sql), ' to edit the query or export its result.');
     show(answer);
   };
   const form = h('form', { className: 'bar filters' }, column, comparison, value, h('button', { className: 'primary' }, 'Filter'));

@@ -9,7 +9,7 @@ const isDark = () => (root.dataset.theme ? root.dataset.theme === 'dark' : syste
 
 function label() {
   button.textContent = isDark() ? 'Light' : 'Dark';
-  button.setAttribute('aria-label', isDark() ? 'Light colours' : 'Dark colours');
+  button.setAttribute('aria-label', isDark() ? 'Light theme' : 'Dark theme');
 }
 
 root.dataset.theme = localStorage.getItem(KEY) ?? '';
