@@ -60,7 +60,7 @@ export function showCluster(self) {
     ring.send(self);
     try {
       pulse = (await call('POST', '/api/pulses')).pulse;
-      early.splice(0).forEach(answer => take(answer, self));
+      for (const answer of early.splice(0)) take(answer, self);
     } catch (e) {
       byId('pulse-result').textContent = 'Failed to write the change: ' + e.message;
     }

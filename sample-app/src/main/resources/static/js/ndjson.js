@@ -15,7 +15,9 @@ export async function stream(path, { token, body, signal, onLine }) {
     const { done, value } = await reader.read();
     const lines = (rest + (value ?? '')).split('\n');
     rest = done ? '' : lines.pop();
-    lines.filter(line => line.trim()).forEach(line => onLine(JSON.parse(line)));
+    for (const line of lines) {
+      if (line.trim()) onLine(JSON.parse(line));
+    }
     if (done) return;
   }
 }

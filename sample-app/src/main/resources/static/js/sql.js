@@ -78,7 +78,8 @@ function stop() {
 
 async function run() {
   stop();
-  const mine = running = new AbortController();
+  const mine = new AbortController();
+  running = mine;
   byId('sql-error').textContent = '';
   byId('query').removeAttribute('aria-invalid');
   byId('sql-result').replaceChildren();

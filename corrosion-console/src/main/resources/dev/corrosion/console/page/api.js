@@ -65,7 +65,7 @@ export async function put(operation, parameters = {}, body = '') {
 }
 
 /** Keeps numbers that JavaScript would change, such as large integers, as text. */
-function exact(key, value, context) {
+function exact(_key, value, context) {
   return typeof value === 'number' && context?.source && String(value) !== context.source ? context.source : value;
 }
 

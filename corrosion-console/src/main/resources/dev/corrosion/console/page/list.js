@@ -65,7 +65,8 @@ export class PagedList {
   /** Loads the current page again. An answer to an earlier request is ignored. */
   async refresh() {
     this.request?.abort();
-    const mine = this.request = new AbortController();
+    const mine = new AbortController();
+    this.request = mine;
     try {
       const answer = await get(this.view,
         { ...this.parameters(), text: this.text.value, [this.position]: this.at }, mine.signal);

@@ -32,7 +32,7 @@ const RUNS = [
 ];
 
 /** What a listener has failed to handle, and its instances. */
-export function showListener(node, name = '') {
+export function showListener(_node, name = '') {
   const failed = new FailedChanges(name);
   const runs = new PagedList({
     view: 'runs', filter: 'Node', parameters: () => ({ listener: name }),

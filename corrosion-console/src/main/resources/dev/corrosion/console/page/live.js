@@ -1,4 +1,4 @@
-import { byId, h, replace } from './dom.js';
+import { replace } from './dom.js';
 import { plural } from './format.js';
 import { rowElement, rowTable } from './rows.js';
 

@@ -1,6 +1,6 @@
 import './theme.js';
 import { get, hasToken, setToken } from './api.js';
-import { byId, h, replace } from './dom.js';
+import { byId } from './dom.js';
 import { showConfig } from './config.js';
 import { showInstances, showServices } from './services.js';
 import { showListener, showListeners } from './listeners.js';

@@ -1,6 +1,6 @@
 import { put } from './api.js';
-import { h, link, replace, state } from './dom.js';
-import { bytes, count, duration, millis, plural, since, time } from './format.js';
+import { h, link, replace } from './dom.js';
+import { bytes, count, millis, plural, since, time } from './format.js';
 
 const FULL = 0.5; // share of a queue from which it is worth a look
 

@@ -40,7 +40,7 @@ const INSTANCES = [
 ];
 
 /** Instances of one service, or of all, with the reason why one is not called. */
-export function showInstances(node, service = '') {
+export function showInstances(_node, service = '') {
   const only = h('input', { type: 'checkbox', id: 'only-out' });
   const list = new PagedList({
     view: 'instances', position: 'after', filter: 'ID, address, node, zone or version',

@@ -6,13 +6,13 @@ import { LiveResult, MAX_LIVE } from './live.js';
 import { text } from './rows.js';
 import { confirmWrite } from './confirm.js';
 
-const WRITE = /^(?:\s|--.*|\/\*[^]*?\*\/)*(insert|replace|update|delete)\b/i;
+const WRITE = /^(?:\s|--.*|\/\*[\s\S]*?\*\/)*(insert|replace|update|delete)\b/i;
 const FIRST = 'SELECT name, region, state, software\nFROM corrosion_members\nORDER BY name';
 
 let latest = FIRST; // kept while another view is open
 
 /** Runs SQL: queries whose results follow the database, and changes after a confirmation. */
-export function showSql(node, given) {
+export function showSql(_node, given) {
   const view = new SqlView(given ?? latest);
   return {
     element: view.element,
@@ -70,7 +70,8 @@ class SqlView {
     this.input.removeAttribute('aria-invalid');
     this.status.textContent = 'Loading…';
     this.stopping.disabled = false;
-    return this.running = new AbortController();
+    this.running = new AbortController();
+    return this.running;
   }
 
   async run() {

@@ -32,7 +32,7 @@ export function showTables() {
 const COMPARISONS = { contains: 'contains', equal: '=', less: '<', greater: '>', null: 'is NULL' };
 
 /** Rows of a table in the order of its primary key. */
-export function showRows(node, name) {
+export function showRows(_node, name) {
   const column = h('select', { 'aria-label': 'Column' }, h('option', { value: '' }, 'All rows'));
   const comparison = h('select', { 'aria-label': 'Operator' },
     Object.entries(COMPARISONS).map(([value, text]) => h('option', { value }, text)));
