@@ -3,6 +3,7 @@ package dev.corrosion.console.mvc;
 import dev.corrosion.http.ApiHandler;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.http.UnfinishedStreamException;
+import dev.corrosion.spring.internal.MountLifecycle;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -14,7 +15,6 @@ import java.util.stream.Stream;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.web.HttpRequestHandler;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -22,10 +22,7 @@ import reactor.core.scheduler.Schedulers;
  * Serves a handler below a path of a Spring MVC application. The filters of the application apply, such as those of Spring Security.
  * Subscriptions occupy a thread only while something is written. On shutdown they end first, since the web server would wait for them.
  */
-public final class MvcMount implements HttpRequestHandler, SmartLifecycle {
-
-    /** Phase in which web servers begin their graceful shutdown: they refuse new requests and wait for active ones. */
-    private static final int GRACEFUL_SHUTDOWN_PHASE = DEFAULT_PHASE - 1024;
+public final class MvcMount extends MountLifecycle implements HttpRequestHandler, SmartLifecycle {
 
     /** A servlet container notices that a client has gone only when it writes. */
     private static final Duration HEARTBEAT = Duration.ofSeconds(10);
@@ -40,11 +37,10 @@ public final class MvcMount implements HttpRequestHandler, SmartLifecycle {
     private final ApiHandler handler;
     private final String basePath;
     private final Scheduler writers;
-    private volatile Sinks.Empty<byte[]> stopping = Sinks.empty();
-    private volatile boolean running;
 
     /** @param basePath path with a leading slash and without a trailing one */
     public MvcMount(ApiHandler handler, String basePath) {
+        super(UnfinishedStreamException::new);
         this.handler = handler;
         this.basePath = basePath;
         this.writers = Schedulers.newBoundedElastic(THREADS, QUEUE, "corrosion-console", 60, true);
@@ -92,38 +88,9 @@ public final class MvcMount implements HttpRequestHandler, SmartLifecycle {
 
     private void follow(ApiResponse.Stream stream, AsyncContext client) {
         client.setTimeout(0);
-        Flux.merge(
-                        stream.chunks(),
-                        Flux.interval(HEARTBEAT).onBackpressureDrop().map(tick -> EMPTY_LINE))
-                .takeUntilOther(stopping.asMono())
+        Flux<byte[]> heartbeats = Flux.interval(HEARTBEAT).onBackpressureDrop().map(tick -> EMPTY_LINE);
+        untilStopped(Flux.merge(stream.chunks(), heartbeats))
                 .publishOn(writers, 1)
                 .subscribe(new StreamWriter(client));
-    }
-
-    @Override
-    public void start() {
-        stopping = Sinks.empty();
-        running = true;
-    }
-
-    @Override
-    public void stop() {
-        running = false;
-        stopping.tryEmitError(new UnfinishedStreamException());
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    @Override
-    public boolean isPauseable() {
-        return false;
-    }
-
-    @Override
-    public int getPhase() {
-        return GRACEFUL_SHUTDOWN_PHASE + 1;
     }
 }

@@ -6,6 +6,7 @@ import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
+import dev.corrosion.spring.internal.ServerLifecycle;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -25,12 +26,6 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
 
     /** Consul's default datacenter. */
     public static final String DEFAULT_DATACENTER = "dc1";
-
-    /**
-     * Phase in which web servers stop accepting requests and wait for those in progress. Blocking queries must be
-     * completed before.
-     */
-    private static final int GRACEFUL_SHUTDOWN_PHASE = DEFAULT_PHASE - 1024;
 
     private static final String ROOT = "/v1/";
     private static final String AGENT = ROOT + "agent/";
@@ -268,6 +263,6 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
 
     @Override
     public int getPhase() {
-        return GRACEFUL_SHUTDOWN_PHASE + 1;
+        return ServerLifecycle.GRACEFUL_SHUTDOWN_PHASE + 1;
     }
 }

@@ -4,6 +4,7 @@ import dev.corrosion.http.ApiHandler;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.UnfinishedStreamException;
+import dev.corrosion.spring.internal.MountLifecycle;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.context.SmartLifecycle;
@@ -14,23 +15,17 @@ import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebHandler;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /**
  * Serves the HTTP API below a path of a WebFlux application. The filters of the application apply, such as those of Spring
  * Security. On shutdown, endless streams are aborted first, since the web server would wait for them.
  */
-public final class WebFluxMount implements WebHandler, SmartLifecycle {
-
-    /** Phase in which web servers begin their graceful shutdown: they refuse new requests and wait for active ones. */
-    private static final int GRACEFUL_SHUTDOWN_PHASE = DEFAULT_PHASE - 1024;
+public final class WebFluxMount extends MountLifecycle implements WebHandler, SmartLifecycle {
 
     private final ApiHandler api;
     private final String basePath;
     private final boolean secured;
     private final Duration requestTimeout;
-    private volatile Sinks.Empty<byte[]> stopping = Sinks.empty();
-    private volatile boolean running;
 
     /**
      * Creates a handler for the API.
@@ -45,6 +40,7 @@ public final class WebFluxMount implements WebHandler, SmartLifecycle {
 
     /** Creates a handler for something else than the API itself; see the other constructor. */
     public WebFluxMount(ApiHandler api, String basePath, boolean secured, Duration requestTimeout) {
+        super(UnfinishedStreamException::new);
         this.api = api;
         this.basePath = basePath;
         this.secured = secured;
@@ -79,7 +75,7 @@ public final class WebFluxMount implements WebHandler, SmartLifecycle {
     private Mono<Void> stream(ServerHttpResponse to, ApiResponse.Stream stream) {
         AtomicBoolean sent = new AtomicBoolean();
         Flux<byte[]> chunks = stream.chunks().doOnSubscribe(subscription -> sent.set(true));
-        Flux<Mono<DataBuffer>> buffers = (stream.endless() ? chunks.takeUntilOther(stopping.asMono()) : chunks)
+        Flux<Mono<DataBuffer>> buffers = (stream.endless() ? untilStopped(chunks) : chunks)
                 .map(bytes ->
                         Mono.<DataBuffer>fromSupplier(() -> to.bufferFactory().wrap(bytes)))
                 .startWith(head(to))
@@ -94,32 +90,5 @@ public final class WebFluxMount implements WebHandler, SmartLifecycle {
     /** Empty buffer that causes the headers to be sent before the first line is available. */
     private static Mono<DataBuffer> head(ServerHttpResponse to) {
         return Mono.fromSupplier(() -> to.bufferFactory().wrap(new byte[0]));
-    }
-
-    @Override
-    public void start() {
-        stopping = Sinks.empty();
-        running = true;
-    }
-
-    @Override
-    public void stop() {
-        running = false;
-        stopping.tryEmitError(new UnfinishedStreamException());
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    @Override
-    public boolean isPauseable() {
-        return false;
-    }
-
-    @Override
-    public int getPhase() {
-        return GRACEFUL_SHUTDOWN_PHASE + 1;
     }
 }
