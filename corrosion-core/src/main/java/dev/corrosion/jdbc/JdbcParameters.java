@@ -3,6 +3,7 @@ package dev.corrosion.jdbc;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.sql.ValueClass;
 import dev.corrosion.store.Database;
+import dev.corrosion.values.internal.Writers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -93,7 +94,7 @@ final class JdbcParameters {
         if (value instanceof BigInteger integer && integer.bitLength() >= Long.SIZE) {
             return new BigDecimal(integer);
         }
-        if (value instanceof BigDecimal decimal && !SqlValues.isExact(decimal)) {
+        if (value instanceof BigDecimal decimal && !Writers.isExact(decimal)) {
             return decimal;
         }
         if (calendar != null && (value instanceof java.sql.Date || value instanceof Time)) {

@@ -3,24 +3,15 @@ package dev.corrosion.spring;
 import dev.corrosion.JavaValues;
 import dev.corrosion.Statement;
 import dev.corrosion.sql.ValueClass;
-import java.net.URI;
-import java.net.URL;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
+import dev.corrosion.values.internal.ValueType;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.time.temporal.TemporalAccessor;
-import java.time.temporal.TemporalAmount;
-import java.util.Calendar;
 import java.util.Collection;
-import java.util.Currency;
 import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -154,11 +145,9 @@ public final class CorrosionConversions {
         if (valueClass != null) {
             return write(valueClass.unwrap(value));
         }
-        if (value instanceof Date || value instanceof Calendar || value instanceof Locale) {
-            return value; // converted by Statement
-        }
-        if (isText(value)) {
-            return value.toString();
+        ValueType type = ValueType.of(value.getClass());
+        if (type.kind() != ValueType.Kind.UNSUPPORTED) {
+            return type.writer().apply(value);
         }
         if (json == null) {
             throw new IllegalArgumentException("Cannot store a value of type "
@@ -201,33 +190,19 @@ public final class CorrosionConversions {
         return start.startsWith("{") || start.startsWith("[");
     }
 
+    /** Returns whether the type has a form that custom converters do not replace. */
     private static boolean isNative(Class<?> type) {
-        return type == String.class
-                || type == byte[].class
-                || type == Boolean.class
-                || type == UUID.class
-                || Number.class.isAssignableFrom(type)
-                || Enum.class.isAssignableFrom(type)
-                || TemporalAccessor.class.isAssignableFrom(type)
-                || TemporalAmount.class.isAssignableFrom(type)
-                || ZoneId.class.isAssignableFrom(type);
-    }
-
-    private static boolean isText(Object value) {
-        return value instanceof CharSequence
-                || value instanceof Character
-                || value instanceof URI
-                || value instanceof URL
-                || value instanceof Path
-                || value instanceof Currency;
+        return switch (ValueType.of(type).kind()) {
+            case BASIC, BIG_NUMBER, TIME, TIME_PART, STANDARD_TEXT -> true;
+            case JDBC_TIME, OTHER, UNSUPPORTED -> false;
+        };
     }
 
     private static UUID uuid(byte[] bytes) {
         if (bytes.length != UUID_BYTES) {
             throw new IllegalArgumentException("A UUID must have " + UUID_BYTES + " bytes, but has " + bytes.length);
         }
-        ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        return new UUID(buffer.getLong(), buffer.getLong());
+        return JavaValues.read(bytes, UUID.class);
     }
 
     /**

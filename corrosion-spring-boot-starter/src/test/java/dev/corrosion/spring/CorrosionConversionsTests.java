@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.JavaValues;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
@@ -221,5 +222,17 @@ class CorrosionConversionsTests {
 
         assertThat(read).isEqualTo(value);
         assertThat(read).isEqualTo(JavaValues.read(stored, value.getClass()));
+    }
+
+    @Test
+    void storesAnActorIdLikeAStatement() {
+        ActorId id = new ActorId(UUID.randomUUID());
+        ResolvableType type = ResolvableType.forClass(ActorId.class);
+        for (CorrosionConversions conversions : List.of(plain, withJson)) {
+            assertThat(conversions.write(id)).isEqualTo(SqlValues.stored(id)).isEqualTo(id.toString());
+            assertThat(conversions.read(id.toString(), type)).isEqualTo(id);
+        }
+        // the form that the template once wrote
+        assertThat(withJson.read(JSON.write(id), type)).isEqualTo(id);
     }
 }

@@ -1,24 +1,11 @@
 package dev.corrosion.spring.data;
 
 import dev.corrosion.JavaValues;
+import dev.corrosion.values.internal.ValueType;
 import java.sql.JDBCType;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.time.MonthDay;
-import java.time.OffsetDateTime;
-import java.time.OffsetTime;
-import java.time.Period;
-import java.time.Year;
-import java.time.YearMonth;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,21 +18,7 @@ import org.springframework.data.jdbc.core.mapping.JdbcValue;
 /** Converters for types that Spring Data JDBC would store in another format or not read back. */
 final class ValueConverters {
 
-    private static final List<Class<?>> WRITTEN = List.of(
-            Instant.class,
-            OffsetDateTime.class,
-            ZonedDateTime.class,
-            LocalDateTime.class,
-            LocalDate.class,
-            LocalTime.class,
-            OffsetTime.class,
-            Year.class,
-            YearMonth.class,
-            MonthDay.class,
-            Duration.class,
-            Period.class,
-            ZoneId.class,
-            UUID.class);
+    private static final List<Class<?>> WRITTEN = ValueType.directTypes();
 
     private static final List<Class<?>> READ = Stream.concat(
                     WRITTEN.stream(), Stream.of(Boolean.class, java.util.Date.class, java.sql.Timestamp.class))

@@ -1,12 +1,11 @@
 package dev.corrosion.spring.jooq;
 
 import dev.corrosion.jdbc.DataSources;
-import java.math.BigDecimal;
-import java.math.BigInteger;
+import dev.corrosion.values.internal.ValueType;
+import dev.corrosion.values.internal.ValueType.Kind;
 import java.sql.SQLException;
-import java.time.temporal.TemporalAccessor;
-import java.util.Date;
 import java.util.List;
+import java.util.Set;
 import org.jooq.ExecuteContext;
 import org.jooq.ExecuteListener;
 import org.jooq.Query;
@@ -21,6 +20,8 @@ import org.jooq.exception.DataAccessException;
 public final class ValueBinding implements ExecuteListener {
 
     private static final long serialVersionUID = 1;
+
+    private static final Set<Kind> KINDS = Set.of(Kind.BIG_NUMBER, Kind.TIME, Kind.TIME_PART, Kind.JDBC_TIME);
 
     /** Creates a listener for {@code DefaultConfiguration.set(ExecuteListener...)}. */
     public ValueBinding() {}
@@ -44,10 +45,7 @@ public final class ValueBinding implements ExecuteListener {
     private static void bind(ExecuteContext context, List<Object> values) throws SQLException {
         for (int i = 0; i < values.size(); i++) {
             Object value = values.get(i);
-            if (value instanceof BigDecimal
-                    || value instanceof BigInteger
-                    || value instanceof TemporalAccessor
-                    || value instanceof Date) {
+            if (value != null && KINDS.contains(ValueType.of(value.getClass()).kind())) {
                 context.statement().setObject(i + 1, value);
             }
         }

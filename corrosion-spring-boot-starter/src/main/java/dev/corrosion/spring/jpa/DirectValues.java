@@ -1,14 +1,12 @@
 package dev.corrosion.spring.jpa;
 
-import dev.corrosion.JavaValues;
+import dev.corrosion.values.internal.ValueType;
 import java.sql.CallableStatement;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
-import java.time.temporal.TemporalAccessor;
-import java.time.temporal.TemporalAmount;
-import java.util.UUID;
+import java.util.List;
 import org.hibernate.type.descriptor.ValueBinder;
 import org.hibernate.type.descriptor.ValueExtractor;
 import org.hibernate.type.descriptor.WrapperOptions;
@@ -20,14 +18,12 @@ import org.hibernate.type.descriptor.jdbc.JdbcType;
 /** Binders and extractors that exchange values with the DataSource in the types declared by entities. */
 final class DirectValues {
 
+    private static final List<Class<?>> TYPES = ValueType.directTypes();
+
     private DirectValues() {}
 
     static boolean isDirect(JavaType<?> type) {
-        Class<?> declared = type.getJavaTypeClass();
-        return JavaValues.isKnown(declared)
-                && (TemporalAccessor.class.isAssignableFrom(declared)
-                        || TemporalAmount.class.isAssignableFrom(declared)
-                        || declared == UUID.class);
+        return TYPES.contains(type.getJavaTypeClass());
     }
 
     static <X> ValueBinder<X> binder(JavaType<X> type, JdbcType jdbcType) {
