@@ -12,10 +12,6 @@ import java.util.List;
  */
 public record BackupBenchmarkOptions(int megabytes, int rate, int rounds) {
 
-    private static final int MAX_MEGABYTES = 100_000;
-    private static final int MAX_RATE = 10_000;
-    private static final int MAX_ROUNDS = 1000;
-
     public static final String HELP = """
             backup: measures writes to a node during a backup, and without one.
 
@@ -26,16 +22,12 @@ public record BackupBenchmarkOptions(int megabytes, int rate, int rounds) {
             ratio: 99th percentile of the writes during all backups, divided by that between them.
             """;
 
-    public BackupBenchmarkOptions {
-        Arguments.requireBetween("--megabytes", megabytes, 1, MAX_MEGABYTES);
-        Arguments.requireBetween("--rate", rate, 1, MAX_RATE);
-        Arguments.requireBetween("--rounds", rounds, 1, MAX_ROUNDS);
-    }
-
     public static BackupBenchmarkOptions parse(List<String> arguments) {
         return Arguments.parse(
                 arguments,
                 given -> new BackupBenchmarkOptions(
-                        given.number("--megabytes", 1000), given.number("--rate", 200), given.number("--rounds", 5)));
+                        given.number("--megabytes", 1000, 1, 100_000),
+                        given.number("--rate", 200, 1, 10_000),
+                        given.number("--rounds", 5, 1, 1000)));
     }
 }

@@ -13,9 +13,6 @@ import java.util.List;
  */
 public record ClientsOptions(String agent, long process, int clients, int seconds) {
 
-    private static final int MAX_CLIENTS = 20_000;
-    private static final int MAX_SECONDS = 86_400;
-
     public static final String HELP = """
             clients: measures an agent whose clients each register an instance and watch one service, which changes every second.
 
@@ -28,18 +25,13 @@ public record ClientsOptions(String agent, long process, int clients, int second
             memory: growth of the agent's resident memory per client.
             """;
 
-    public ClientsOptions {
-        Arguments.requireBetween("--clients", clients, 1, MAX_CLIENTS);
-        Arguments.requireBetween("--seconds", seconds, 1, MAX_SECONDS);
-    }
-
     public static ClientsOptions parse(List<String> arguments) {
         return Arguments.parse(
                 arguments,
                 given -> new ClientsOptions(
                         given.value("--agent", "http://127.0.0.1:8788", text -> text),
                         given.longNumber("--process", 0),
-                        given.number("--clients", 1000),
-                        given.number("--seconds", 60)));
+                        given.number("--clients", 1000, 1, 20_000),
+                        given.number("--seconds", 60, 1, 86_400)));
     }
 }

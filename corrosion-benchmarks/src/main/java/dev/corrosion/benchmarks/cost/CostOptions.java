@@ -17,10 +17,6 @@ import java.util.List;
 public record CostOptions(
         String baseline, int rounds, int seconds, int warmUp, int rows, List<String> rates, List<String> jvm) {
 
-    private static final int MAX_ROUNDS = 100;
-    private static final int MAX_SECONDS = 3600;
-    private static final int MAX_ROWS = 10_000_000;
-
     public static final String HELP = """
             cost: measures what the nodes of a small cluster cost.
 
@@ -37,22 +33,15 @@ public record CostOptions(
             writer, receiver: CPU time for each write, without that of an idle node.
             """;
 
-    public CostOptions {
-        Arguments.requireBetween("--rounds", rounds, 1, MAX_ROUNDS);
-        Arguments.requireBetween("--seconds", seconds, 1, MAX_SECONDS);
-        Arguments.requireBetween("--warm-up", warmUp, 0, MAX_SECONDS);
-        Arguments.requireBetween("--rows", rows, 0, MAX_ROWS);
-    }
-
     public static CostOptions parse(List<String> arguments) {
         return Arguments.parse(
                 arguments,
                 given -> new CostOptions(
                         given.value("--baseline", "", text -> text),
-                        given.number("--rounds", 3),
-                        given.number("--seconds", 30),
-                        given.number("--warm-up", 30),
-                        given.number("--rows", 100_000),
+                        given.number("--rounds", 3, 1, 100),
+                        given.number("--seconds", 30, 1, 3600),
+                        given.number("--warm-up", 30, 0, 3600),
+                        given.number("--rows", 100_000, 0, 10_000_000),
                         given.words("--rates", List.of("20", "200")),
                         given.words("--jvm", List.of("-Xmx256m"))));
     }

@@ -12,8 +12,6 @@ import java.util.List;
  */
 public record HttpWriteOptions(int seconds, List<String> rates, List<String> jvm) {
 
-    private static final int MAX_SECONDS = 3600;
-
     public static final String HELP = """
             http-write: writes rows by HTTP to one of three young processes; each of the others has a durable subscriber.
               --seconds N      duration of each measurement (default 20)
@@ -23,15 +21,11 @@ public record HttpWriteOptions(int seconds, List<String> rates, List<String> jvm
               write: from the request to its response. event: from the request to the line at a subscriber.
             """;
 
-    public HttpWriteOptions {
-        Arguments.requireBetween("--seconds", seconds, 1, MAX_SECONDS);
-    }
-
     public static HttpWriteOptions parse(List<String> arguments) {
         return Arguments.parse(
                 arguments,
                 given -> new HttpWriteOptions(
-                        given.number("--seconds", 20),
+                        given.number("--seconds", 20, 1, 3600),
                         given.words("--rates", List.of("20", "200")),
                         given.words("--jvm", List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"))));
     }

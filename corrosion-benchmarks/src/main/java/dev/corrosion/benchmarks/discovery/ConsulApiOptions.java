@@ -25,21 +25,15 @@ public record ConsulApiOptions(int instances, int registrations, int watches, in
               watch: from a registration to the answer of a blocking query at another node.
             """;
 
-    public ConsulApiOptions {
-        Arguments.requireBetween("--registrations", registrations, 10, 2700);
-        Arguments.requireBetween("--instances", instances, registrations, 1_000_000);
-        Arguments.requireBetween("--watches", watches, 0, 999);
-        Arguments.requireBetween("--seconds", seconds, 1, 3600);
-    }
-
     public static ConsulApiOptions parse(List<String> arguments) {
-        return Arguments.parse(
-                arguments,
-                given -> new ConsulApiOptions(
-                        given.number("--instances", 2600),
-                        given.number("--registrations", 2400),
-                        given.number("--watches", 0),
-                        given.number("--seconds", 5),
-                        given.words("--jvm", List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"))));
+        return Arguments.parse(arguments, given -> {
+            int registrations = given.number("--registrations", 2400, 10, 2700);
+            return new ConsulApiOptions(
+                    given.number("--instances", 2600, registrations, 1_000_000),
+                    registrations,
+                    given.number("--watches", 0, 0, 999),
+                    given.number("--seconds", 5, 1, 3600),
+                    given.words("--jvm", List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")));
+        });
     }
 }

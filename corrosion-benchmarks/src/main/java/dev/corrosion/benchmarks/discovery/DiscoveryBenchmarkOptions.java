@@ -17,9 +17,6 @@ import java.util.Locale;
 public record DiscoveryBenchmarkOptions(
         int nodes, int rounds, int kills, int instances, int idleSeconds, List<String> jvm) {
 
-    private static final int MAX = 100_000;
-    private static final int MAX_NODES = 50;
-
     public static final DiscoveryBenchmarkOptions DEFAULTS =
             new DiscoveryBenchmarkOptions(5, 200, 20, 10_000, 30, List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
 
@@ -48,24 +45,16 @@ public record DiscoveryBenchmarkOptions(
             DEFAULTS.idleSeconds,
             String.join(" ", DEFAULTS.jvm));
 
-    public DiscoveryBenchmarkOptions {
-        Arguments.requireBetween("--nodes", nodes, 2, MAX_NODES);
-        Arguments.requireBetween("--rounds", rounds, 1, MAX);
-        Arguments.requireBetween("--kills", kills, 0, MAX);
-        Arguments.requireBetween("--instances", instances, nodes, MAX);
-        Arguments.requireBetween("--idle", idleSeconds, 1, MAX);
-        jvm = List.copyOf(jvm);
-    }
-
     public static DiscoveryBenchmarkOptions parse(List<String> arguments) {
-        return Arguments.parse(
-                arguments,
-                given -> new DiscoveryBenchmarkOptions(
-                        given.number("--nodes", DEFAULTS.nodes),
-                        given.number("--rounds", DEFAULTS.rounds),
-                        given.number("--kills", DEFAULTS.kills),
-                        given.number("--instances", DEFAULTS.instances),
-                        given.number("--idle", DEFAULTS.idleSeconds),
-                        given.words("--jvm", DEFAULTS.jvm)));
+        return Arguments.parse(arguments, given -> {
+            int nodes = given.number("--nodes", DEFAULTS.nodes, 2, 50);
+            return new DiscoveryBenchmarkOptions(
+                    nodes,
+                    given.number("--rounds", DEFAULTS.rounds, 1, 100_000),
+                    given.number("--kills", DEFAULTS.kills, 0, 100_000),
+                    given.number("--instances", DEFAULTS.instances, nodes, 100_000),
+                    given.number("--idle", DEFAULTS.idleSeconds, 1, 100_000),
+                    given.words("--jvm", DEFAULTS.jvm));
+        });
     }
 }

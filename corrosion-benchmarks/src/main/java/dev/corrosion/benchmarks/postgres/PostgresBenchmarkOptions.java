@@ -12,10 +12,6 @@ import java.util.List;
  */
 public record PostgresBenchmarkOptions(int rows, int seconds, int connections) {
 
-    private static final int MAX_ROWS = 100_000_000;
-    private static final int MAX_SECONDS = 3600;
-    private static final int MAX_CONNECTIONS = 100;
-
     public static final String HELP = """
             postgres: measures queries by PostgreSQL's JDBC driver on loopback, beside the same queries of SQLite's driver in the process.
 
@@ -24,18 +20,12 @@ public record PostgresBenchmarkOptions(int rows, int seconds, int connections) {
               --connections N    connections that query at the same time (default 8)
             """;
 
-    public PostgresBenchmarkOptions {
-        Arguments.requireBetween("--rows", rows, 1, MAX_ROWS);
-        Arguments.requireBetween("--seconds", seconds, 1, MAX_SECONDS);
-        Arguments.requireBetween("--connections", connections, 1, MAX_CONNECTIONS);
-    }
-
     public static PostgresBenchmarkOptions parse(List<String> arguments) {
         return Arguments.parse(
                 arguments,
                 given -> new PostgresBenchmarkOptions(
-                        given.number("--rows", 1_000_000),
-                        given.number("--seconds", 10),
-                        given.number("--connections", 8)));
+                        given.number("--rows", 1_000_000, 1, 100_000_000),
+                        given.number("--seconds", 10, 1, 3600),
+                        given.number("--connections", 8, 1, 100)));
     }
 }

@@ -26,12 +26,6 @@ public record PropagationOptions(
         int writers,
         List<String> jvm) {
 
-    private static final int MAX_NODES = 100;
-    private static final int MAX_WRITES = 1_000_000;
-    private static final int MAX_RATE = 100_000;
-    private static final int MAX_SECONDS = 3600;
-    private static final int MAX_WRITERS = 100;
-
     public static final PropagationOptions DEFAULTS =
             new PropagationOptions(5, 5000, 100, 10, 20, 5, 4, List.of("-Xmx128m", "-XX:TieredStopAtLevel=1"));
 
@@ -68,29 +62,19 @@ public record PropagationOptions(
             DEFAULTS.writers,
             String.join(" ", DEFAULTS.jvm));
 
-    public PropagationOptions {
-        Arguments.requireBetween("--nodes", nodes, 2, MAX_NODES);
-        Arguments.requireBetween("--writes", writes, nodes, MAX_WRITES);
-        Arguments.requireBetween("--rate", rate, 1, MAX_RATE);
-        Arguments.requireBetween("--warm-up", warmUpSeconds, 0, MAX_SECONDS);
-        Arguments.requireBetween("--idle", idleSeconds, 1, MAX_SECONDS);
-        Arguments.requireBetween("--saturation", saturationSeconds, 0, MAX_SECONDS);
-        Arguments.requireBetween("--writers", writers, 1, MAX_WRITERS);
-        jvm = List.copyOf(jvm);
-    }
-
     public static PropagationOptions parse(List<String> arguments) {
-        return Arguments.parse(
-                arguments,
-                given -> new PropagationOptions(
-                        given.number("--nodes", DEFAULTS.nodes),
-                        given.number("--writes", DEFAULTS.writes),
-                        given.number("--rate", DEFAULTS.rate),
-                        given.number("--warm-up", DEFAULTS.warmUpSeconds),
-                        given.number("--idle", DEFAULTS.idleSeconds),
-                        given.number("--saturation", DEFAULTS.saturationSeconds),
-                        given.number("--writers", DEFAULTS.writers),
-                        given.words("--jvm", DEFAULTS.jvm)));
+        return Arguments.parse(arguments, given -> {
+            int nodes = given.number("--nodes", DEFAULTS.nodes, 2, 100);
+            return new PropagationOptions(
+                    nodes,
+                    given.number("--writes", DEFAULTS.writes, nodes, 1_000_000),
+                    given.number("--rate", DEFAULTS.rate, 1, 100_000),
+                    given.number("--warm-up", DEFAULTS.warmUpSeconds, 0, 3600),
+                    given.number("--idle", DEFAULTS.idleSeconds, 1, 3600),
+                    given.number("--saturation", DEFAULTS.saturationSeconds, 0, 3600),
+                    given.number("--writers", DEFAULTS.writers, 1, 100),
+                    given.words("--jvm", DEFAULTS.jvm));
+        });
     }
 
     /** Returns the number of writes of a node. If they cannot be divided evenly, the first nodes have one more. */

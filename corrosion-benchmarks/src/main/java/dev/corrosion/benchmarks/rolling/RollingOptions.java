@@ -25,9 +25,6 @@ public record RollingOptions(
         int steadySeconds,
         List<String> jvm) {
 
-    private static final int MAX = 10_000;
-    private static final int MAX_SERVERS = 20;
-
     public static final RollingOptions DEFAULTS = new RollingOptions(
             List.of(RollingClient.Kind.values()), 500, 3, 3, 1, 10, List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
 
@@ -63,11 +60,6 @@ public record RollingOptions(
         if (callers.isEmpty()) {
             throw new UsageException("--callers must contain at least one of " + RollingClient.Kind.names());
         }
-        Arguments.requireBetween("--rate", rate, 1, MAX);
-        Arguments.requireBetween("--servers", servers, 2, MAX_SERVERS);
-        Arguments.requireBetween("--restarts", restarts, 0, MAX);
-        Arguments.requireBetween("--kills", kills, 0, MAX);
-        Arguments.requireBetween("--steady", steadySeconds, 1, MAX);
         callers = List.copyOf(callers);
         jvm = List.copyOf(jvm);
     }
@@ -77,11 +69,11 @@ public record RollingOptions(
                 arguments,
                 given -> new RollingOptions(
                         given.value("--callers", DEFAULTS.callers, RollingClient.Kind::parse),
-                        given.number("--rate", DEFAULTS.rate),
-                        given.number("--servers", DEFAULTS.servers),
-                        given.number("--restarts", DEFAULTS.restarts),
-                        given.number("--kills", DEFAULTS.kills),
-                        given.number("--steady", DEFAULTS.steadySeconds),
+                        given.number("--rate", DEFAULTS.rate, 1, 10_000),
+                        given.number("--servers", DEFAULTS.servers, 2, 20),
+                        given.number("--restarts", DEFAULTS.restarts, 0, 10_000),
+                        given.number("--kills", DEFAULTS.kills, 0, 10_000),
+                        given.number("--steady", DEFAULTS.steadySeconds, 1, 10_000),
                         given.words("--jvm", DEFAULTS.jvm)));
     }
 }

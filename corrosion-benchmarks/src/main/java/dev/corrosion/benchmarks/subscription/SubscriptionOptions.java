@@ -18,8 +18,6 @@ public record SubscriptionOptions(int rows, List<Integer> counts, int writes, in
     /** Maximum number of subscriptions, each to a different service. */
     static final int MAX_SUBSCRIPTIONS = 20_000;
 
-    private static final int MAX_ROUNDS = 500;
-
     public static final String HELP = """
             subscriptions: measures the cost of subscribed queries. Runs one node with a table of services, with subscriptions to
             SELECT id, address, port FROM services WHERE service = ?, each for a different service.
@@ -43,7 +41,6 @@ public record SubscriptionOptions(int rows, List<Integer> counts, int writes, in
         if (rows < 1 || writes < 1 || counts.stream().anyMatch(count -> count < 1 || count > MAX_SUBSCRIPTIONS)) {
             throw new UsageException("--rows and --writes must be at least 1, --counts from 1 to " + MAX_SUBSCRIPTIONS);
         }
-        Arguments.requireBetween("--rounds", rounds, 1, MAX_ROUNDS);
         counts = List.copyOf(counts);
     }
 
@@ -54,7 +51,7 @@ public record SubscriptionOptions(int rows, List<Integer> counts, int writes, in
                         given.number("--rows", 100_000),
                         given.value("--counts", List.of(1, 1000, 10_000), SubscriptionOptions::numbers),
                         given.number("--writes", 2000),
-                        given.number("--rounds", 60)));
+                        given.number("--rounds", 60, 1, 500)));
     }
 
     private static List<Integer> numbers(String list) {

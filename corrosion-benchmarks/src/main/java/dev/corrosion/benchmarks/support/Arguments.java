@@ -38,6 +38,15 @@ public final class Arguments {
         return value(name, ifAbsent, Integer::valueOf);
     }
 
+    /** Returns a number within bounds, which apply to the default too. */
+    public int number(String name, int ifAbsent, int least, int most) {
+        int value = number(name, ifAbsent);
+        if (value < least || value > most) {
+            throw new UsageException(name + " must be from " + least + " to " + most);
+        }
+        return value;
+    }
+
     public long longNumber(String name, long ifAbsent) {
         return value(name, ifAbsent, Long::valueOf);
     }
@@ -63,13 +72,6 @@ public final class Arguments {
             return reader.apply(value);
         } catch (NumberFormatException e) {
             throw new UsageException(name + " must be a number, not " + value, e);
-        }
-    }
-
-    /** Checks the value of an option. */
-    public static void requireBetween(String name, int value, int least, int most) {
-        if (value < least || value > most) {
-            throw new UsageException(name + " must be from " + least + " to " + most);
         }
     }
 }
