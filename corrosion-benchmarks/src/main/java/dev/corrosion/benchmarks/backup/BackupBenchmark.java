@@ -7,10 +7,10 @@ import dev.corrosion.Statement;
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
+import dev.corrosion.benchmarks.support.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -42,18 +42,18 @@ public final class BackupBenchmark {
 
     public void run() throws IOException {
         report.environment();
-        Path directory = Files.createTempDirectory("corrosion-backup");
-        try (Corrosion node = Corrosion.open(CorrosionOptions.builder()
-                .database(directory.resolve("corrosion.db"))
-                .schema(SCHEMA)
-                .port(0)
-                .build())) {
+        try (TemporaryDirectory directory = TemporaryDirectory.create("corrosion-backup");
+                Corrosion node = Corrosion.open(CorrosionOptions.builder()
+                        .database(directory.path().resolve("corrosion.db"))
+                        .schema(SCHEMA)
+                        .port(0)
+                        .build())) {
             fill(node);
             writes(node, seconds(WARM_UP_SECONDS));
             LongStream.Builder without = LongStream.builder();
             LongStream.Builder during = LongStream.builder();
             for (int round = 0; round < options.rounds(); round++) {
-                Path target = directory.resolve("backup-" + round);
+                Path target = directory.path().resolve("backup-" + round);
                 CompletableFuture<Backup> backup = CompletableFuture.supplyAsync(() -> node.backup(target));
                 writes(node, () -> !backup.isDone()).forEach(during::add);
                 Backup done = backup.join();
@@ -68,8 +68,6 @@ public final class BackupBenchmark {
             report(
                     new Latencies(without.build().toArray()),
                     new Latencies(during.build().toArray()));
-        } finally {
-            delete(directory);
         }
     }
 
@@ -117,14 +115,6 @@ public final class BackupBenchmark {
             TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
         }
     }
 }

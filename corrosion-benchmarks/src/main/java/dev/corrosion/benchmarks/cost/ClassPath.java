@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.FileSystemUtils;
 
 /** Class path of this program with another build of the core. The program is a jar with nested jars, which are unpacked. */
 final class ClassPath implements AutoCloseable {
@@ -69,11 +69,7 @@ final class ClassPath implements AutoCloseable {
     @Override
     public void close() throws IOException {
         if (unpacked != null) {
-            try (Stream<Path> files = Files.walk(unpacked)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            FileSystemUtils.deleteRecursively(unpacked);
         }
     }
 }

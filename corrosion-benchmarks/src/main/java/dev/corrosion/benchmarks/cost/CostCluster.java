@@ -5,14 +5,13 @@ import dev.corrosion.benchmarks.support.ProcessGroup;
 import dev.corrosion.benchmarks.support.Usage;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** Cluster of one build, measured once. */
-final class CostCluster implements AutoCloseable {
+final class CostCluster extends ProcessGroup {
 
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final int NODES = 3;
@@ -23,24 +22,28 @@ final class CostCluster implements AutoCloseable {
 
     private final CostOptions options;
     private final List<String> program;
-    private final ProcessGroup processes = ProcessGroup.create("corrosion-cost");
-    private final List<NodeProcess> nodes = new ArrayList<>();
     private final Map<String, Double> results = new TreeMap<>();
     private String seed = "";
     private long rows;
 
     CostCluster(CostOptions options, List<String> program) throws IOException {
+        super("corrosion-cost", options.jvm(), PATIENCE);
         this.options = options;
         this.program = program;
+    }
+
+    @Override
+    protected List<String> program() {
+        return program;
     }
 
     /** Returns the results by name. */
     Map<String, Double> measure() throws IOException, InterruptedException {
         for (int i = 0; i < NODES; i++) {
-            String answer = start();
+            String answer = open();
             results.merge("start ms", number(answer) / NANOS_PER_MILLI / NODES, Double::sum);
         }
-        nodes.forEach(node -> node.ask("members " + (NODES - 1), PATIENCE));
+        askInTurn("members " + (NODES - 1));
         TimeUnit.SECONDS.sleep(options.seconds() / 2);
         results.put("memory idle MiB", resident());
         measureCpu("young, ");
@@ -66,11 +69,9 @@ final class CostCluster implements AutoCloseable {
     }
 
     /** Starts a node and returns its answer. */
-    private String start() throws IOException {
-        NodeProcess node =
-                processes.start("node-" + nodes.size(), nodes.size(), options.jvm(), program, CostNode.COMMAND);
-        nodes.add(node);
-        String answer = node.ask("open " + processes.secret() + (seed.isEmpty() ? "" : " " + seed), PATIENCE);
+    private String open() throws IOException {
+        NodeProcess node = startNode(size(), CostNode.COMMAND);
+        String answer = node.ask("open " + secret() + (seed.isEmpty() ? "" : " " + seed), PATIENCE);
         if (seed.isEmpty()) {
             seed = answer.split(" ", -1)[0];
         }
@@ -79,12 +80,6 @@ final class CostCluster implements AutoCloseable {
 
     private static double number(String answer) {
         return Double.parseDouble(answer.substring(answer.lastIndexOf(' ') + 1));
-    }
-
-    private List<Usage> usage() {
-        return nodes.stream()
-                .map(node -> Usage.parse(node.ask("usage", PATIENCE)))
-                .toList();
     }
 
     private double resident() {
@@ -105,9 +100,9 @@ final class CostCluster implements AutoCloseable {
 
     /** Writes rows one by one and waits until all nodes have them. */
     private void write(long rate, long count) {
-        nodes.get(0).ask("paced " + rate + " " + count, PATIENCE.plusSeconds(count / rate));
+        node(0).ask("paced " + rate + " " + count, PATIENCE.plusSeconds(count / rate));
         rows += count;
-        nodes.forEach(node -> node.ask("rows " + rows, PATIENCE));
+        askInTurn("rows " + rows);
     }
 
     private void paced(String state, long rate, double idle) {
@@ -127,10 +122,10 @@ final class CostCluster implements AutoCloseable {
 
     private void bulk() {
         long begun = System.nanoTime();
-        double written = number(nodes.get(0).ask("bulk " + options.rows(), PATIENCE));
+        double written = number(ask(0, "bulk " + options.rows()));
         rows += options.rows();
-        double arrived = nodes.stream()
-                .mapToDouble(node -> number(node.ask("rows " + rows, PATIENCE)))
+        double arrived = askInTurn("rows " + rows).stream()
+                .mapToDouble(CostCluster::number)
                 .max()
                 .orElse(0);
         results.put("rows written s", (written - begun) / NANOS_PER_SECOND);
@@ -140,15 +135,10 @@ final class CostCluster implements AutoCloseable {
 
     private void join() throws IOException {
         long begun = System.nanoTime();
-        start();
+        open();
         long opened = System.nanoTime();
-        double arrived = number(nodes.get(NODES).ask("rows " + rows, PATIENCE));
+        double arrived = number(ask(NODES, "rows " + rows));
         results.put("join from process start s", (arrived - begun) / NANOS_PER_SECOND);
         results.put("join from listener s", (arrived - opened) / NANOS_PER_SECOND);
-    }
-
-    @Override
-    public void close() {
-        processes.close();
     }
 }

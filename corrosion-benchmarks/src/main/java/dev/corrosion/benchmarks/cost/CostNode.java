@@ -1,10 +1,9 @@
 package dev.corrosion.benchmarks.cost;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.CorrosionOptions;
-import dev.corrosion.Member;
 import dev.corrosion.Statement;
 import dev.corrosion.benchmarks.support.Answers;
+import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.benchmarks.support.Usage;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
@@ -45,7 +44,7 @@ public final class CostNode {
     private String answer(String question, List<String> words) throws InterruptedException {
         return switch (question) {
             case "open" -> open(words);
-            case "members" -> members(Integer.parseInt(words.get(0)));
+            case "members" -> Nodes.awaitMembers(node(), Integer.parseInt(words.get(0)));
             case "serve" -> serve();
             case "usage" -> Usage.now(node().status().counters()).toLine();
             case "paced" -> paced(Long.parseLong(words.get(0)), Long.parseLong(words.get(1)));
@@ -58,18 +57,8 @@ public final class CostNode {
     /** Opens the node. Parameters: secret, seed node. Returns its address and how long that took. */
     private String open(List<String> words) {
         long begun = System.nanoTime();
-        CorrosionOptions.Builder options = CorrosionOptions.builder()
-                .database(directory.resolve("node.db"))
-                .schema(SCHEMA)
-                .host("127.0.0.1")
-                .port(0)
-                .secret(words.get(0));
-        if (words.size() > 1) {
-            options.bootstrap(List.of(words.get(1)));
-        }
-        Corrosion opened = Corrosion.open(options.build());
-        node = opened;
-        return "127.0.0.1:" + opened.status().address().getPort() + " " + (System.nanoTime() - begun);
+        node = Corrosion.open(Nodes.options(directory, SCHEMA, words).build());
+        return Nodes.address(node()) + " " + (System.nanoTime() - begun);
     }
 
     /** Starts the HTTP API, which ends with the process. Returns its port. */
@@ -78,16 +67,6 @@ public final class CostNode {
         return Integer.toString(HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0))
                 .address()
                 .getPort());
-    }
-
-    private String members(int count) throws InterruptedException {
-        while (node().status().members().stream()
-                        .filter(member -> member.state() == Member.State.ALIVE)
-                        .count()
-                < count) {
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        }
-        return "ok";
     }
 
     /** Writes rows one by one at a constant rate. */
@@ -131,10 +110,6 @@ public final class CostNode {
     }
 
     private Corrosion node() {
-        Corrosion opened = node;
-        if (opened == null) {
-            throw new IllegalStateException("the node has not been opened");
-        }
-        return opened;
+        return Nodes.opened(node);
     }
 }

@@ -2,10 +2,8 @@ package dev.corrosion.benchmarks.cost;
 
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
-import dev.corrosion.benchmarks.support.NodeProcess;
 import dev.corrosion.benchmarks.support.ProcessGroup;
 import dev.corrosion.benchmarks.support.Report;
-import dev.corrosion.benchmarks.support.Usage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -38,7 +36,6 @@ public final class HttpWriteBenchmark {
     private final Report report;
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<String> ports = new ArrayList<>();
 
     /** Time of the request by the key of its row. */
@@ -59,43 +56,36 @@ public final class HttpWriteBenchmark {
     public void run() throws IOException, InterruptedException {
         report.environment();
         report.load();
-        try (ProcessGroup processes = ProcessGroup.create("corrosion-http-write")) {
+        try (ProcessGroup processes = new ProcessGroup("corrosion-http-write", options.jvm(), PATIENCE)) {
             String seed = "";
             for (int i = 0; i < NODES; i++) {
-                NodeProcess node = processes.start("node-" + i, i, options.jvm(), CostNode.COMMAND);
-                String answer = node.ask("open " + processes.secret() + seed, PATIENCE);
+                processes.startNode(i, CostNode.COMMAND);
+                String answer = processes.ask(i, "open " + processes.secret() + seed);
                 seed = " " + answer.split(" ", -1)[0];
-                nodes.add(node);
-                ports.add(node.ask("serve", PATIENCE));
+                ports.add(processes.ask(i, "serve"));
             }
-            nodes.forEach(node -> node.ask("members " + (NODES - 1), PATIENCE));
+            processes.askInTurn("members " + (NODES - 1));
             write(WARM_UP_RATE, WARM_UP_WRITES);
             for (int i = 1; i < NODES; i++) {
-                nodes.get(i).ask("rows " + rows, PATIENCE);
+                processes.ask(i, "rows " + rows);
                 subscribe(i);
             }
             awaitEvents(1);
             for (String rate : options.rates()) {
-                measure(Integer.parseInt(rate));
+                measure(processes, Integer.parseInt(rate));
             }
         }
     }
 
-    private void measure(int rate) throws IOException, InterruptedException {
+    private void measure(ProcessGroup processes, int rate) throws IOException, InterruptedException {
         int count = rate * options.seconds();
         delays.clear();
-        long before = cpuNanos();
+        long before = processes.cpuNanos();
         Latencies writes = write(rate, count);
         awaitEvents(count);
-        report.line(rate + "/s cpu", "%.2f ms", (cpuNanos() - before) / 1e6 / count);
+        report.line(rate + "/s cpu", "%.2f ms", (processes.cpuNanos() - before) / 1e6 / count);
         writes.print(rate + "/s write", report);
         new Latencies(delays.stream().mapToLong(Long::longValue).toArray()).print(rate + "/s event", report);
-    }
-
-    private long cpuNanos() {
-        return nodes.stream()
-                .mapToLong(node -> Usage.parse(node.ask("usage", PATIENCE)).cpuNanos())
-                .sum();
     }
 
     private Latencies write(int rate, int count) throws IOException, InterruptedException {

@@ -2,10 +2,8 @@ package dev.corrosion.benchmarks.discovery;
 
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
-import dev.corrosion.benchmarks.support.NodeProcess;
 import dev.corrosion.benchmarks.support.ProcessGroup;
 import dev.corrosion.benchmarks.support.Report;
-import dev.corrosion.benchmarks.support.Usage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +32,6 @@ public final class ConsulApiBenchmark {
 
     private final ConsulApiOptions options;
     private final Report report;
-    private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
 
     private interface Client {
@@ -50,7 +47,7 @@ public final class ConsulApiBenchmark {
         report.environment();
         report.load();
         List<HttpConnection> watches = new ArrayList<>();
-        try (ProcessGroup processes = ProcessGroup.create("corrosion-consul-api")) {
+        try (ProcessGroup processes = new ProcessGroup("corrosion-consul-api", options.jvm(), PATIENCE)) {
             start(processes);
             for (int i = 0; i < options.watches(); i++) {
                 HttpConnection watch = new HttpConnection(ports.get(ASKED));
@@ -59,11 +56,11 @@ public final class ConsulApiBenchmark {
                 watch.send("GET", path + "&wait=10m&index=" + watch.get(path).index(), "");
             }
             watch("warm");
-            register();
+            register(processes);
             watch("watched").print("watch", report);
             lookUp("service", "health/service/s0?passing");
             lookUp("services", "catalog/services");
-            report.line("heap", "%d MiB", Long.parseLong(nodes.get(ASKED).ask("heap", PATIENCE)) >> 20);
+            report.line("heap", "%d MiB", Long.parseLong(processes.ask(ASKED, "heap")) >> 20);
         } finally {
             for (HttpConnection watch : watches) {
                 watch.close();
@@ -74,21 +71,20 @@ public final class ConsulApiBenchmark {
     private void start(ProcessGroup processes) throws IOException, InterruptedException {
         String seed = "";
         for (int i = 0; i < NODES; i++) {
-            NodeProcess node = processes.start("node-" + i, i, options.jvm(), ConsulApiNode.COMMAND);
+            processes.startNode(i, ConsulApiNode.COMMAND);
             String[] answer =
-                    node.ask("open " + processes.secret() + seed, PATIENCE).split(" ", -1);
+                    processes.ask(i, "open " + processes.secret() + seed).split(" ", -1);
             seed = " " + answer[0];
-            nodes.add(node);
             ports.add(Integer.valueOf(answer[1]));
         }
         awaitEverywhere("catalog/nodes", "\"Node\":", NODES);
         int others = Math.max(0, options.instances() - options.registrations() - 2 * WATCHED);
-        nodes.get(0).ask("fill " + others, PATIENCE);
+        processes.ask(0, "fill " + others);
         awaitServices("other", others);
     }
 
-    private void register() throws IOException, InterruptedException {
-        long cpu = cpuNanos();
+    private void register(ProcessGroup processes) throws IOException, InterruptedException {
+        long cpu = processes.cpuNanos();
         long start = System.nanoTime();
         List<Integer> targets =
                 IntStream.range(0, WRITERS).mapToObj(i -> ports.get(i % NODES)).toList();
@@ -99,7 +95,7 @@ public final class ConsulApiBenchmark {
         });
         awaitServices("s", options.registrations());
         report.line("register.time", "%.1f s", (System.nanoTime() - start) / 1e9);
-        report.line("register.cpu", "%.2f ms", (cpuNanos() - cpu) / 1e6 / options.registrations());
+        report.line("register.cpu", "%.2f ms", (processes.cpuNanos() - cpu) / 1e6 / options.registrations());
     }
 
     private static void register(HttpConnection connection, String service, int number) throws IOException {
@@ -190,11 +186,5 @@ public final class ConsulApiBenchmark {
                 }
             }
         }
-    }
-
-    private long cpuNanos() {
-        return nodes.stream()
-                .mapToLong(node -> Usage.parse(node.ask("usage", PATIENCE)).cpuNanos())
-                .sum();
     }
 }

@@ -1,9 +1,9 @@
 package dev.corrosion.benchmarks.discovery;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.benchmarks.support.Answers;
+import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.benchmarks.support.Usage;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.consul.ConsulAgentApi;
@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Node process that serves Consul's API, as an agent does. */
@@ -56,26 +55,19 @@ public final class ConsulApiNode {
 
     /** Parameters: secret, seed node. Returns the address of the node and the port of its API, which end with the process. */
     private String open(List<String> words) {
-        Corrosion opened = Corrosion.open(CorrosionOptions.builder()
-                .database(directory.resolve("node.db"))
-                .schema(CatalogTables.SCHEMA.sql())
-                .host("127.0.0.1")
-                .port(0)
-                .secret(words.get(0))
-                .bootstrap(words.subList(1, words.size()))
-                .build());
+        Corrosion opened = Corrosion.open(
+                Nodes.options(directory, CatalogTables.SCHEMA.sql(), words).build());
         node = opened;
         ForeignRegistry registry = new ForeignRegistry(opened);
         registry.start();
         HttpApi api =
                 new HttpApi(opened, HttpApiOptions.DEFAULT, List.of(new ConsulAgentApi(opened, registry, "default")));
         HttpServer server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
-        return "127.0.0.1:" + opened.status().address().getPort() + " "
-                + server.address().getPort();
+        return Nodes.address(opened) + " " + server.address().getPort();
     }
 
     private String fill(int instances) {
-        Corrosion opened = Objects.requireNonNull(node, "the node has not been opened");
+        Corrosion opened = Nodes.opened(node);
         long started = opened.status().startedAt().toEpochMilli();
         for (int first = 0; first < instances; first += TRANSACTION) {
             int end = Math.min(instances, first + TRANSACTION);

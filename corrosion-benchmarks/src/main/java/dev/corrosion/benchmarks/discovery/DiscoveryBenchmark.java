@@ -40,7 +40,8 @@ public final class DiscoveryBenchmark {
         report.load();
         report.line("nodes", "%d applications, %s", options.nodes(), String.join(" ", options.jvm()));
         DiskFlush.measure().print("disk.flush", report);
-        try (DiscoveryCluster cluster = DiscoveryCluster.start(options)) {
+        try (DiscoveryCluster cluster = new DiscoveryCluster(options.jvm())) {
+            cluster.connect(options.nodes());
             comeAndGo(cluster, Math.min(options.rounds(), 20), false);
             comeAndGo(cluster, options.rounds(), true);
             kill(cluster);
@@ -88,7 +89,7 @@ public final class DiscoveryBenchmark {
         int each = options.instances() / cluster.size();
         int all = each * cluster.size();
         long start = System.nanoTime();
-        cluster.askAll(node -> "bulk node-" + node + " " + each);
+        cluster.askAll(node -> "bulk node-" + node + " " + each, DiscoveryCluster.PATIENCE);
         cluster.askAll("await-instances " + all);
         report.line(
                 "instances",
@@ -123,9 +124,9 @@ public final class DiscoveryBenchmark {
 
     private void idle(DiscoveryCluster cluster) throws InterruptedException {
         List<String> headsBefore = cluster.askAll("head");
-        List<Usage> before = cluster.askAll("usage").stream().map(Usage::parse).toList();
+        List<Usage> before = cluster.usage();
         TimeUnit.SECONDS.sleep(options.idleSeconds());
-        List<Usage> after = cluster.askAll("usage").stream().map(Usage::parse).toList();
+        List<Usage> after = cluster.usage();
         List<String> headsAfter = cluster.askAll("head");
         long writes = IntStream.range(0, cluster.size())
                 .mapToLong(node -> Long.parseLong(headsAfter.get(node)) - Long.parseLong(headsBefore.get(node)))

@@ -1,10 +1,9 @@
 package dev.corrosion.benchmarks.discovery;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.Member;
-import dev.corrosion.NodeStatus;
 import dev.corrosion.benchmarks.support.Answers;
 import dev.corrosion.benchmarks.support.InstanceSightings;
+import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.benchmarks.support.Usage;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.CorrosionDiscoveryClient;
@@ -15,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
@@ -37,7 +35,6 @@ public final class DiscoveryNode {
     private static final String MEASURED = "measured";
 
     private static final int PORT = 8080;
-    private static final long POLL_MILLIS = 10;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Path directory;
@@ -59,7 +56,7 @@ public final class DiscoveryNode {
     private String answer(String question, List<String> words) throws InterruptedException {
         return switch (question) {
             case "open" -> open(words);
-            case "await-members" -> members(Integer.parseInt(words.get(0)));
+            case "await-members" -> Nodes.awaitMembers(corrosion(), Integer.parseInt(words.get(0)));
             case "register" -> register(words.get(0));
             case "deregister" -> deregister(words.get(0));
             case "await-added" -> Long.toString(sightings.appeared(words.get(0), PATIENCE));
@@ -67,7 +64,7 @@ public final class DiscoveryNode {
             case "bulk" -> bulk(words.get(0), Integer.parseInt(words.get(1)));
             case "await-instances" -> found(Integer.parseInt(words.get(0)));
             case "lookup" -> new LookupCost(bean(CorrosionDiscoveryClient.class)).toLine();
-            case "head" -> Long.toString(head());
+            case "head" -> Long.toString(Nodes.head(corrosion()));
             case "heap" -> Long.toString(Usage.heapAfterCollection());
             case "usage" -> Usage.now(corrosion().status().counters()).toLine();
             default -> throw new IllegalArgumentException("unknown request");
@@ -91,16 +88,7 @@ public final class DiscoveryNode {
                 .bannerMode(Banner.Mode.OFF)
                 .run(arguments.toArray(String[]::new));
         bean(CorrosionDiscovery.class).addImmediateListener(sightings::note);
-        NodeStatus status = corrosion().status();
-        return status.address().getHostString() + ":" + status.address().getPort();
-    }
-
-    private String members(int count) throws InterruptedException {
-        waitUntil(() -> corrosion().status().members().stream()
-                        .filter(member -> member.state() == Member.State.ALIVE)
-                        .count()
-                >= count);
-        return "ok";
+        return Nodes.address(corrosion());
     }
 
     private String register(String id) {
@@ -138,24 +126,10 @@ public final class DiscoveryNode {
     /** Waits until the given number of instances is in the catalogue. */
     private String found(int count) throws InterruptedException {
         CorrosionDiscovery discovery = bean(CorrosionDiscovery.class);
-        waitUntil(() -> discovery.services().stream()
+        return Nodes.await(() -> discovery.services().stream()
                         .mapToInt(service -> discovery.instances(service).size())
                         .sum()
                 == count);
-        return "ok";
-    }
-
-    /** Returns the number of versions written by this node. */
-    private long head() {
-        NodeStatus status = corrosion().status();
-        NodeStatus.Versions own = status.versions().get(status.actorId());
-        return own == null ? 0 : own.head();
-    }
-
-    private static void waitUntil(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(POLL_MILLIS);
-        }
     }
 
     private Corrosion corrosion() {
@@ -163,10 +137,6 @@ public final class DiscoveryNode {
     }
 
     private <T> T bean(Class<T> type) {
-        ConfigurableApplicationContext opened = context;
-        if (opened == null) {
-            throw new IllegalStateException("the application has not been started");
-        }
-        return opened.getBean(type);
+        return Nodes.opened(context).getBean(type);
     }
 }

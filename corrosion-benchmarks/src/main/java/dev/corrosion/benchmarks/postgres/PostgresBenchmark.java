@@ -6,20 +6,19 @@ import dev.corrosion.Statement;
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
+import dev.corrosion.benchmarks.support.TemporaryDirectory;
 import dev.corrosion.postgres.server.PostgresOptions;
 import dev.corrosion.postgres.server.PostgresServer;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
-import org.springframework.util.FileSystemUtils;
 
 /** Compares queries over PostgreSQL's protocol with those of SQLite's JDBC driver in the process. */
 public final class PostgresBenchmark {
 
     private static final String SCHEMA =
             "CREATE TABLE item (id INTEGER NOT NULL PRIMARY KEY, name TEXT NOT NULL DEFAULT '', price REAL)";
+    private static final String DATABASE = "corrosion.db";
     private static final int BATCH = 1000;
     private static final int ROUNDS = 3;
 
@@ -39,10 +38,9 @@ public final class PostgresBenchmark {
     public void run() throws IOException, SQLException {
         report.environment();
         report.load();
-        Path directory = Files.createTempDirectory("corrosion-postgres");
-        Path database = directory.resolve("corrosion.db");
-        try (Corrosion node = Corrosion.open(CorrosionOptions.builder()
-                        .database(database)
+        try (TemporaryDirectory directory = TemporaryDirectory.create("corrosion-postgres");
+                Corrosion node = Corrosion.open(CorrosionOptions.builder()
+                        .database(directory.path().resolve(DATABASE))
                         .schema(SCHEMA)
                         .port(0)
                         .build());
@@ -50,13 +48,11 @@ public final class PostgresBenchmark {
             fill(node);
             String url = "jdbc:postgresql://127.0.0.1:" + server.address().getPort() + "/node?user=benchmark";
             Queries postgres = new Queries(url, options.rows());
-            Queries sqlite = new Queries("jdbc:sqlite:" + database, options.rows());
+            Queries sqlite = new Queries("jdbc:sqlite:" + directory.path().resolve(DATABASE), options.rows());
             postgres.rate(options.connections(), options.seconds()); // warms up
             measure("one row", postgres, true);
             measure("one row, SQLite in the process", sqlite, false);
             report.targets(TARGETS);
-        } finally {
-            FileSystemUtils.deleteRecursively(directory);
         }
     }
 

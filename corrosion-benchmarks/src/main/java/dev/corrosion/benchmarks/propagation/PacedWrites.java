@@ -44,14 +44,14 @@ final class PacedWrites {
     }
 
     void run(int writes) {
-        List<long[]> positions = cluster.askAll("position", PropagationCluster.PATIENCE).stream()
+        List<long[]> positions = cluster.askAll("position").stream()
                 .map(PropagationNode::numbers)
                 .toList();
         String follow = IntStream.range(0, cluster.size())
                 .mapToObj(node -> cluster.actor(node) + "=" + (positions.get(node)[0] + 1) + ":"
                         + positions.get(node)[1] + ":" + options.writesOf(node, writes))
                 .collect(Collectors.joining(" ", "record ", ""));
-        cluster.askAll(follow, PropagationCluster.PATIENCE);
+        cluster.askAll(follow);
         List<long[]> answers = write(writes);
         called = new long[cluster.size()][];
         committed = new long[cluster.size()][];

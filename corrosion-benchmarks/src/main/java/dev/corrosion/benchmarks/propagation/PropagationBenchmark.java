@@ -37,7 +37,8 @@ public final class PropagationBenchmark {
         report.load();
         report.line("nodes", "%d processes, %s", options.nodes(), String.join(" ", options.jvm()));
         DiskFlush.measure().print("disk.flush", report);
-        try (PropagationCluster cluster = PropagationCluster.start(options)) {
+        try (PropagationCluster cluster = new PropagationCluster(options.jvm())) {
+            cluster.connect(options.nodes());
             report.line("clock", "System.nanoTime, one for all processes");
             paced(cluster);
             idle(cluster);
@@ -63,7 +64,7 @@ public final class PropagationBenchmark {
     }
 
     private void idle(PropagationCluster cluster) throws InterruptedException {
-        cluster.askAll("heap", PropagationCluster.PATIENCE);
+        cluster.askAll("heap");
         List<Usage> before = cluster.usage();
         TimeUnit.SECONDS.sleep(options.idleSeconds());
         List<Usage> after = cluster.usage();
@@ -77,7 +78,7 @@ public final class PropagationBenchmark {
                 .sorted()
                 .toArray();
         double[] resident = sorted(after, usage -> usage.residentBytes() / MIB);
-        List<String> heaps = cluster.askAll("heap", PropagationCluster.PATIENCE);
+        List<String> heaps = cluster.askAll("heap");
         double[] heap = sorted(heaps, bytes -> Long.parseLong(bytes) / MIB);
         report.line(phase + ".cpu", "%.2f %% of a core (median), %.2f %% (worst node)", middle(cpu), last(cpu));
         report.line(

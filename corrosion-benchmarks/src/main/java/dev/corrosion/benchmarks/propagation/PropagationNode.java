@@ -3,11 +3,9 @@ package dev.corrosion.benchmarks.propagation;
 import dev.corrosion.ActorId;
 import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Corrosion;
-import dev.corrosion.CorrosionOptions;
-import dev.corrosion.Member;
-import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
 import dev.corrosion.benchmarks.support.Answers;
+import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.benchmarks.support.Usage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +18,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,14 +63,14 @@ public final class PropagationNode {
     private String answer(String question, List<String> words) throws InterruptedException, ExecutionException {
         return switch (question) {
             case "open" -> open(words);
-            case "await-members" -> members(Integer.parseInt(words.get(0)));
+            case "await-members" -> Nodes.awaitMembers(node(), Integer.parseInt(words.get(0)));
             case "position" -> position();
             case "record" -> follow(words);
             case "paced" -> paced(number(words, 0), number(words, 1), (int) number(words, 2));
             case "visibility" -> sightings().report(Duration.ofSeconds(number(words, 0)));
             case "saturate" -> saturate(number(words, 0), Duration.ofSeconds(number(words, 1)), (int) number(words, 2));
             case "await-versions" -> arrived(Duration.ofSeconds(number(words, 0)), words.subList(1, words.size()));
-            case "heap" -> collect();
+            case "heap" -> Long.toString(Usage.heapAfterCollection());
             case "usage" -> Usage.now(node().status().counters()).toLine();
             default -> throw new IllegalArgumentException("unknown request");
         };
@@ -86,36 +83,15 @@ public final class PropagationNode {
     /** Opens the node. Parameters: index, secret, seed node. Returns its actor ID and address. */
     private String open(List<String> words) {
         index = Integer.parseInt(words.get(0));
-        CorrosionOptions.Builder options = CorrosionOptions.builder()
-                .database(directory.resolve("node.db"))
-                .schema(SCHEMA)
+        node = Corrosion.open(Nodes.options(directory, SCHEMA, words.subList(1, words.size()))
                 .name("node-" + index)
-                .host("127.0.0.1")
-                .port(0)
-                .secret(words.get(1));
-        if (words.size() > 2) {
-            options.bootstrap(List.of(words.get(2)));
-        }
-        node = Corrosion.open(options.build());
-        NodeStatus status = node().status();
-        return status.actorId() + " " + status.address().getHostString() + ":"
-                + status.address().getPort();
-    }
-
-    private String members(int count) throws InterruptedException {
-        while (node().status().members().stream()
-                        .filter(member -> member.state() == Member.State.ALIVE)
-                        .count()
-                < count) {
-            Thread.sleep(Duration.ofNanos(POLL_NANOS).toMillis());
-        }
-        return "ok";
+                .build());
+        return node().actorId() + " " + Nodes.address(node());
     }
 
     /** Returns the head of this node and the number of paced writes so far. */
     private String position() {
-        NodeStatus.Versions own = node().status().versions().get(node().actorId());
-        return (own == null ? 0 : own.head()) + " " + written;
+        return Nodes.head(node()) + " " + written;
     }
 
     /** Starts to record the writes of the other nodes. The parameters are those of {@link Sightings}. */
@@ -132,7 +108,7 @@ public final class PropagationNode {
     private String paced(long start, long period, int count) {
         StringBuilder answer = new StringBuilder();
         for (int i = 0; i < count; i++) {
-            sleepUntil(start + i * period);
+            Nodes.sleepUntil(start + i * period);
             long begun = System.nanoTime();
             long version = node().write(Statement.of(PACED, index, written % SLOTS, written, TEXT))
                     .version();
@@ -148,19 +124,13 @@ public final class PropagationNode {
         return answer.toString().trim();
     }
 
-    private static void sleepUntil(long time) {
-        for (long left = time - System.nanoTime(); left > 0; left = time - System.nanoTime()) {
-            LockSupport.parkNanos(left);
-        }
-    }
-
     /** Writes as fast as possible. Returns the number of commits, the last version and the end time. */
     private String saturate(long start, Duration length, int threads) throws InterruptedException, ExecutionException {
         ExecutorService writers = Executors.newFixedThreadPool(threads);
         AtomicLong next = new AtomicLong(loaded);
         AtomicLong last = new AtomicLong();
         List<Future<?>> running = new ArrayList<>();
-        sleepUntil(start);
+        Nodes.sleepUntil(start);
         for (int i = 0; i < threads; i++) {
             running.add(writers.submit(() -> {
                 while (System.nanoTime() - start < length.toNanos()) {
@@ -205,16 +175,8 @@ public final class PropagationNode {
         return System.nanoTime() + " " + missing;
     }
 
-    private static String collect() {
-        return Long.toString(Usage.heapAfterCollection());
-    }
-
     private Corrosion node() {
-        Corrosion opened = node;
-        if (opened == null) {
-            throw new IllegalStateException("the node has not been opened");
-        }
-        return opened;
+        return Nodes.opened(node);
     }
 
     private Sightings sightings() {

@@ -38,7 +38,8 @@ public final class RollingBenchmark {
         report.environment();
         report.line(
                 "servers", "%d, %d calls/s, %s", options.servers(), options.rate(), String.join(" ", options.jvm()));
-        try (RollingCluster cluster = RollingCluster.start(options)) {
+        try (RollingCluster cluster = new RollingCluster(options)) {
+            cluster.connect();
             for (RollingClient.Kind kind : options.callers()) {
                 steady(cluster, kind, false);
                 restarts(cluster, kind);

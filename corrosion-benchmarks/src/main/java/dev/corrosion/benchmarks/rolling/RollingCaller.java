@@ -1,9 +1,9 @@
 package dev.corrosion.benchmarks.rolling;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.NodeStatus;
 import dev.corrosion.benchmarks.support.Answers;
 import dev.corrosion.benchmarks.support.InstanceSightings;
+import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +25,6 @@ public final class RollingCaller {
     public static final String COMMAND = "rolling-caller";
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final long POLL_MILLIS = 10;
 
     private final Path directory;
     private volatile InstanceSightings sightings = new InstanceSightings();
@@ -83,17 +82,13 @@ public final class RollingCaller {
         context = opened;
         client = new RollingClient(opened);
         opened.getBean(CorrosionDiscovery.class).addImmediateListener(event -> sightings.note(event));
-        NodeStatus status = opened.getBean(Corrosion.class).status();
-        return status.address().getHostString() + ":" + status.address().getPort();
+        return Nodes.address(opened.getBean(Corrosion.class));
     }
 
     /** Waits until the given number of servers has been discovered. */
     private String found(int count) throws InterruptedException {
-        DiscoveryClient discovery = opened(context).getBean(DiscoveryClient.class);
-        while (discovery.getInstances(RollingServer.SERVICE).size() != count) {
-            Thread.sleep(POLL_MILLIS);
-        }
-        return "ok";
+        DiscoveryClient discovery = Nodes.opened(context).getBean(DiscoveryClient.class);
+        return Nodes.await(() -> discovery.getInstances(RollingServer.SERVICE).size() == count);
     }
 
     /** Discards recorded changes of the catalogue. */
@@ -103,7 +98,7 @@ public final class RollingCaller {
     }
 
     private String begin(RollingClient.Kind kind, HttpMethod method, int rate) {
-        RollingClient opened = opened(client);
+        RollingClient opened = Nodes.opened(client);
         RollingCalls begun = new RollingCalls(opened.call(kind, method), opened.threadsOf(kind), rate);
         calls = begun;
         begun.begin();
@@ -111,13 +106,6 @@ public final class RollingCaller {
     }
 
     private String end() throws InterruptedException, TimeoutException {
-        return opened(calls).end(PATIENCE.toMillis()).toLine();
-    }
-
-    private static <T> T opened(@Nullable T value) {
-        if (value == null) {
-            throw new IllegalStateException("the application has not been started");
-        }
-        return value;
+        return Nodes.opened(calls).end(PATIENCE.toMillis()).toLine();
     }
 }

@@ -1,6 +1,7 @@
 package dev.corrosion.benchmarks.rolling;
 
 import dev.corrosion.benchmarks.support.Latencies;
+import dev.corrosion.benchmarks.support.Nodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -8,7 +9,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -43,9 +43,7 @@ final class RollingCalls {
     private void keepSchedule() {
         long due = System.nanoTime();
         do {
-            for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
-                LockSupport.parkNanos(left);
-            }
+            Nodes.sleepUntil(due);
             call(due);
             due += intervalNanos;
         } while (!ended);

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Server processes and client processes, one without and one with retries. Closing the cluster ends them. */
-final class RollingCluster implements AutoCloseable {
+final class RollingCluster extends ProcessGroup {
 
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -16,55 +16,46 @@ final class RollingCluster implements AutoCloseable {
     private record Place(int port, String instance) {}
 
     private final RollingOptions options;
-    private final ProcessGroup processes;
     private final List<NodeProcess> callers = new ArrayList<>();
     private final List<NodeProcess> servers = new ArrayList<>();
     private final List<Place> places = new ArrayList<>();
     private String bootstrap = "";
 
-    private RollingCluster(RollingOptions options, ProcessGroup processes) {
+    RollingCluster(RollingOptions options) throws IOException {
+        super("corrosion-rolling-benchmark", options.jvm(), PATIENCE);
         this.options = options;
-        this.processes = processes;
     }
 
-    static RollingCluster start(RollingOptions options) throws IOException {
-        RollingCluster cluster = new RollingCluster(options, ProcessGroup.create("corrosion-rolling-benchmark"));
-        try {
-            cluster.openCaller(false);
-            if (options.kills() > 0) {
-                cluster.openCaller(true);
-            }
-            for (int i = 0; i < options.servers(); i++) {
-                cluster.servers.add(cluster.process("server-" + i, i, RollingServer.COMMAND));
-                cluster.places.add(cluster.openServer(i, 0));
-            }
-            for (NodeProcess caller : cluster.callers) {
-                caller.ask("await-instances " + options.servers(), PATIENCE);
-            }
-            return cluster;
-        } catch (Throwable e) {
-            cluster.close();
-            throw e;
+    /** Starts the processes and waits until the clients know all servers. */
+    void connect() throws IOException {
+        openCaller(false);
+        if (options.kills() > 0) {
+            openCaller(true);
         }
+        for (int i = 0; i < options.servers(); i++) {
+            servers.add(process("server-" + i, i, RollingServer.COMMAND));
+            places.add(openServer(i, 0));
+        }
+        callers.forEach(caller -> caller.ask("await-instances " + options.servers(), PATIENCE));
     }
 
     private void openCaller(boolean retry) throws IOException {
         int index = callers.size();
         callers.add(process("caller-" + index, index, RollingCaller.COMMAND));
         String address = callers.get(index)
-                .ask(String.join(" ", "open", "" + index, processes.secret(), "" + retry, bootstrap), PATIENCE);
+                .ask(String.join(" ", "open", "" + index, secret(), "" + retry, bootstrap), PATIENCE);
         bootstrap = bootstrap.isEmpty() ? address : bootstrap;
     }
 
     private NodeProcess process(String name, int index, String command) throws IOException {
-        NodeProcess process = processes.start(name, index, options.jvm(), command);
+        NodeProcess process = start(name, index, command);
         process.requireSameClock(PATIENCE);
         return process;
     }
 
     private Place openServer(int server, int port) {
         String[] answer = servers.get(server)
-                .ask(String.join(" ", "open", "" + server, processes.secret(), bootstrap, "" + port), PATIENCE)
+                .ask(String.join(" ", "open", "" + server, secret(), bootstrap, "" + port), PATIENCE)
                 .split(" ", 3);
         return new Place(Integer.parseInt(answer[1]), answer[2]);
     }
@@ -97,10 +88,5 @@ final class RollingCluster implements AutoCloseable {
         servers.get(server).awaitEnd(PATIENCE);
         servers.set(server, process("server-" + server, server, RollingServer.COMMAND));
         places.set(server, openServer(server, places.get(server).port()));
-    }
-
-    @Override
-    public void close() {
-        processes.close();
     }
 }

@@ -1,8 +1,8 @@
 package dev.corrosion.benchmarks.rolling;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.NodeStatus;
 import dev.corrosion.benchmarks.support.Answers;
+import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -83,9 +83,8 @@ public final class RollingServer {
                         "--corrosion.cluster.port=0",
                         "--corrosion.cluster.bootstrap=" + words.get(2),
                         "--corrosion.security.secret=" + words.get(1));
-        NodeStatus status = context.getBean(Corrosion.class).status();
         CorrosionRegistration registration = context.getBean(CorrosionRegistration.class);
-        return status.address().getHostString() + ":" + status.address().getPort() + " " + registration.getPort() + " "
+        return Nodes.address(context.getBean(Corrosion.class)) + " " + registration.getPort() + " "
                 + registration.getInstanceId();
     }
 }

@@ -5,17 +5,16 @@ import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
+import dev.corrosion.benchmarks.support.TemporaryDirectory;
 import dev.corrosion.benchmarks.support.Usage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import reactor.core.Disposable;
 
 /** Measures the latency and memory of subscriptions, and their cost for writes that do not match any of them. */
@@ -42,8 +41,8 @@ public final class SubscriptionBenchmark {
     }
 
     public void run() throws IOException, InterruptedException {
-        Path directory = Files.createTempDirectory("corrosion-subscriptions");
-        try {
+        try (TemporaryDirectory temporary = TemporaryDirectory.create("corrosion-subscriptions")) {
+            Path directory = temporary.path();
             try (SubscriptionNode node =
                     new SubscriptionNode(Files.createTempDirectory(directory, "node"), options.rows())) {
                 for (int count : options.counts()) {
@@ -53,12 +52,6 @@ public final class SubscriptionBenchmark {
             }
             for (int count : options.counts()) {
                 new SubscriptionWriteCost(options, directory, count).measure(name(count) + ".matchless", report);
-            }
-        } finally {
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
             }
         }
         report.targets(TARGETS);

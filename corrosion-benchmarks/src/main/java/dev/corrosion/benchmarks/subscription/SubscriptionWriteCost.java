@@ -2,6 +2,7 @@ package dev.corrosion.benchmarks.subscription;
 
 import dev.corrosion.benchmarks.subscription.SubscriptionThreads.Group;
 import dev.corrosion.benchmarks.support.BenchmarkException;
+import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.benchmarks.support.Report;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import reactor.core.Disposable;
 
 /**
@@ -166,10 +166,7 @@ final class SubscriptionWriteCost {
         }
         turns.wall += System.nanoTime() - began;
         turns.writes += BLOCK;
-        long end = System.nanoTime() + SETTLING_NANOS;
-        for (long left = SETTLING_NANOS; left > 0; left = end - System.nanoTime()) {
-            LockSupport.parkNanos(left);
-        }
+        Nodes.sleepUntil(System.nanoTime() + SETTLING_NANOS);
         threads.cpu().forEach((group, then) -> turns.cpu.merge(group, then - cpu.getOrDefault(group, 0L), Long::sum));
     }
 }

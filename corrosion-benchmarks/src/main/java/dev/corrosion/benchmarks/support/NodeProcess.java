@@ -59,20 +59,12 @@ public final class NodeProcess implements AutoCloseable {
         reader.start();
     }
 
-    /** Starts a process of this program with a subcommand and a working directory. */
-    public static NodeProcess start(int index, Path directory, List<String> jvm, String subCommand) throws IOException {
-        String classPath = System.getProperty("java.class.path");
-        boolean nested = NodeProcess.class.getClassLoader() != ClassLoader.getSystemClassLoader();
-        List<String> program = nested ? List.of("-jar", classPath) : List.of("-cp", classPath, MAIN_CLASS);
-        return start(index, directory, jvm, program, subCommand);
-    }
-
     /**
-     * Starts a process.
+     * Starts a process with a subcommand and a working directory.
      *
      * @param program arguments of {@code java} that name the program
      */
-    public static NodeProcess start(
+    static NodeProcess start(
             int index, Path directory, List<String> jvm, List<String> program, String subCommand) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -4,38 +4,52 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Base64;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
+import java.util.function.IntFunction;
 
 /**
  * Processes with separate directories and a common secret. They are killed when this process ends for any reason. Closing the group
- * ends them and deletes their files.
+ * ends them and deletes their files. Those that are started as nodes are addressed by their index.
  */
-public final class ProcessGroup implements AutoCloseable {
+public class ProcessGroup implements AutoCloseable {
 
     private static final int SECRET_BYTES = 24;
 
-    private final Path directory;
-    private final String secret;
-    private final Map<String, NodeProcess> processes = new ConcurrentHashMap<>();
-    private final Thread killer = new Thread(() -> processes.values().forEach(NodeProcess::kill), "kill-nodes");
+    /** Interval at which the other processes are checked while waiting for a response. */
+    private static final Duration LOOK = Duration.ofMillis(200);
 
-    private ProcessGroup(Path directory) {
-        this.directory = directory;
+    private final TemporaryDirectory directory;
+    private final List<String> jvm;
+    private final Duration patience;
+    private final String secret;
+    private final Map<String, NodeProcess> processes;
+    private final Map<Integer, NodeProcess> nodes = new TreeMap<>();
+    private final Thread killer;
+
+    /**
+     * Creates an empty group.
+     *
+     * @param jvm JVM options of the processes
+     * @param patience timeout of requests that have none of their own
+     */
+    public ProcessGroup(String name, List<String> jvm, Duration patience) throws IOException {
+        this.directory = TemporaryDirectory.create(name);
+        this.jvm = jvm;
+        this.patience = patience;
         byte[] random = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(random);
         this.secret = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
-    }
-
-    /** Creates an empty group. */
-    public static ProcessGroup create(String name) throws IOException {
-        ProcessGroup group = new ProcessGroup(Files.createTempDirectory(name));
-        Runtime.getRuntime().addShutdownHook(group.killer);
-        return group;
+        Map<String, NodeProcess> started = new ConcurrentHashMap<>();
+        this.processes = started;
+        this.killer = new Thread(() -> started.values().forEach(NodeProcess::kill), "kill-nodes");
+        Runtime.getRuntime().addShutdownHook(killer);
     }
 
     /** Returns a random secret of letters, digits, minus and underscore. */
@@ -43,25 +57,85 @@ public final class ProcessGroup implements AutoCloseable {
         return secret;
     }
 
+    /** Returns the arguments of {@code java} that name the program. */
+    protected List<String> program() {
+        String classPath = System.getProperty("java.class.path");
+        boolean nested = ProcessGroup.class.getClassLoader() != ClassLoader.getSystemClassLoader();
+        return nested ? List.of("-jar", classPath) : List.of("-cp", classPath, NodeProcess.MAIN_CLASS);
+    }
+
     /** Starts a process. If an earlier process of the same name has ended, the new one uses its directory. */
-    public NodeProcess start(String name, int index, List<String> jvm, String command) throws IOException {
-        Path own = Files.createDirectories(directory.resolve(name));
-        NodeProcess process = NodeProcess.start(index, own, jvm, command);
+    public NodeProcess start(String name, int index, String command) throws IOException {
+        Path own = Files.createDirectories(directory.path().resolve(name));
+        NodeProcess process = NodeProcess.start(index, own, jvm, program(), command);
         processes.put(name, process);
         return process;
     }
 
-    /**
-     * Starts a process of another build of this program.
-     *
-     * @param program arguments of {@code java} that name the program
-     */
-    public NodeProcess start(String name, int index, List<String> jvm, List<String> program, String command)
-            throws IOException {
-        Path own = Files.createDirectories(directory.resolve(name));
-        NodeProcess process = NodeProcess.start(index, own, jvm, program, command);
-        processes.put(name, process);
-        return process;
+    /** Starts a node, or replaces one that has ended. */
+    public NodeProcess startNode(int index, String command) throws IOException {
+        nodes.put(index, start("node-" + index, index, command));
+        return node(index);
+    }
+
+    public NodeProcess node(int index) {
+        return Objects.requireNonNull(nodes.get(index));
+    }
+
+    /** Returns the number of nodes. */
+    public int size() {
+        return nodes.size();
+    }
+
+    public String ask(int node, String question) {
+        return node(node).ask(question, patience);
+    }
+
+    /** Sends a request to one node after the other and returns their responses. */
+    public List<String> askInTurn(String question) {
+        return nodes.keySet().stream().map(node -> ask(node, question)).toList();
+    }
+
+    /** Sends a request to all nodes concurrently and returns their responses. */
+    public List<String> askAll(String question) {
+        return askAll(node -> question, patience);
+    }
+
+    public List<String> askAll(IntFunction<String> question, Duration timeout) {
+        return askEach(nodes.values(), question, timeout);
+    }
+
+    /** Sends a request to all nodes but one concurrently and returns their responses. */
+    public List<String> askOthers(int node, IntFunction<String> question) {
+        return askEach(nodes.values().stream().filter(other -> other.index() != node).toList(), question, patience);
+    }
+
+    private static List<String> askEach(Collection<NodeProcess> asked, IntFunction<String> question, Duration timeout) {
+        asked.forEach(node -> node.ask(question.apply(node.index())));
+        return asked.stream().map(node -> answer(node, asked, timeout)).toList();
+    }
+
+    /** Waits for a response. Also fails if another asked node has ended, which may be the reason for the delay. */
+    private static String answer(NodeProcess node, Collection<NodeProcess> asked, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        String answer = node.answer(LOOK);
+        while (answer == null) {
+            asked.forEach(NodeProcess::requireAlive);
+            if (System.nanoTime() - deadline >= 0) {
+                throw node.silent(timeout);
+            }
+            answer = node.answer(LOOK);
+        }
+        return answer;
+    }
+
+    public List<Usage> usage() {
+        return askAll("usage").stream().map(Usage::parse).toList();
+    }
+
+    /** Returns the CPU time of all nodes. */
+    public long cpuNanos() {
+        return usage().stream().mapToLong(Usage::cpuNanos).sum();
     }
 
     @Override
@@ -72,12 +146,6 @@ public final class ProcessGroup implements AutoCloseable {
         } catch (IllegalStateException e) {
             return; // already shutting down: the hook kills the processes
         }
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(path);
-            }
-        } catch (IOException e) {
-            throw new BenchmarkException("cannot delete " + directory, e);
-        }
+        directory.close();
     }
 }
