@@ -3,6 +3,7 @@ package dev.corrosion.crdt;
 import static dev.corrosion.crdt.Sql.name;
 import static dev.corrosion.crdt.Sql.text;
 
+import dev.corrosion.sql.SqliteMessages;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -250,7 +251,7 @@ final class Triggers {
     private String refuseUnfitKey() {
         String nulls = table.nullableKey().stream()
                 .map(column -> refuse(
-                        "the key column " + column + " of the replicated table " + table.name() + " must not be NULL",
+                        SqliteMessages.nullKey(column, table.name()),
                         "NEW." + name(column) + " IS NULL"))
                 .collect(Collectors.joining());
         return nulls

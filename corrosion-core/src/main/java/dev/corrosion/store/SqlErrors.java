@@ -1,8 +1,8 @@
 package dev.corrosion.store;
 
+import dev.corrosion.sql.SqliteMessages;
 import java.sql.SQLException;
 import java.util.EnumSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -73,13 +73,9 @@ public final class SqlErrors {
         return e.getErrorCode() & 0xff;
     }
 
-    /** Returns the message of SQLite. The driver puts it in parentheses after its name of the error code. */
+    /** Returns the message of SQLite. */
     public static String reason(SQLException e) {
-        String message = Objects.requireNonNullElse(e.getMessage(), e.toString());
-        int open = message.indexOf('(');
-        return message.startsWith("[") && open > 0 && message.endsWith(")")
-                ? message.substring(open + 1, message.length() - 1)
-                : message;
+        return SqliteMessages.reason(e);
     }
 
     /** Returns the message of SQLite, with advice if the statement is not the cause. */

@@ -2,6 +2,7 @@ package dev.corrosion.http;
 
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.sql.SqliteMessages;
 import java.io.ByteArrayOutputStream;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -18,6 +19,8 @@ import java.util.Iterator;
 import java.util.List;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Result of a query, encoded in chunks on demand. The first {@link #AHEAD} bytes are read immediately, so that a small result
@@ -26,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe, except for {@link #cancel}.
  */
 final class QueryResult implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger("dev.corrosion.http");
 
     /** Approximate size of a chunk in bytes. */
     private static final int PIECE = 64 << 10;
@@ -145,7 +150,7 @@ final class QueryResult implements AutoCloseable {
         } catch (SQLException | HeapFullException e) {
             failed = true;
             chunk.writeBytes(JsonLines.error(
-                    e instanceof SQLException sql ? SqlFailures.reason(sql) : String.valueOf(e.getMessage())));
+                    e instanceof SQLException sql ? SqliteMessages.forClient(sql) : String.valueOf(e.getMessage())));
             close();
         }
         return chunk.toByteArray();
@@ -178,7 +183,7 @@ final class QueryResult implements AutoCloseable {
             try {
                 running.cancel();
             } catch (SQLException e) {
-                SqlFailures.log.debug("Failed to cancel a query, which continues until its timeout: {}", e.toString());
+                log.debug("Failed to cancel a query, which continues until its timeout: {}", e.toString());
             }
         }
     }
@@ -191,7 +196,7 @@ final class QueryResult implements AutoCloseable {
         try {
             connection.close();
         } catch (SQLException e) {
-            SqlFailures.log.warn("Failed to close a database connection: {}", e.toString());
+            log.warn("Failed to close a database connection: {}", e.toString());
         }
     }
 }

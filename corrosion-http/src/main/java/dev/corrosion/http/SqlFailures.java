@@ -3,19 +3,16 @@ package dev.corrosion.http;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.SqliteMessages;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLNonTransientException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTransientConnectionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Converts SQL exceptions of queries to API exceptions. */
 final class SqlFailures {
-
-    static final Logger log = LoggerFactory.getLogger("dev.corrosion.http");
 
     /** SQL state of statements that are refused because they write. */
     private static final String READ_ONLY = "25006";
@@ -34,11 +31,11 @@ final class SqlFailures {
             return ApiException.badRequest(withPlace(e, corrosion, query));
         }
         if (e instanceof SQLTransientConnectionException || e instanceof SQLNonTransientConnectionException) {
-            return ApiException.overloaded(reason(e));
+            return ApiException.overloaded(SqliteMessages.forClient(e));
         }
         boolean refused = e instanceof SQLNonTransientException || e instanceof SQLDataException;
         boolean bad = refused || (e.getErrorCode() & 0xff) == SQLITE_ERROR;
-        return new ApiException(bad ? ApiException.BAD_REQUEST : ApiException.FAILED, reason(e), e);
+        return new ApiException(bad ? ApiException.BAD_REQUEST : ApiException.FAILED, SqliteMessages.forClient(e), e);
     }
 
     /** Returns the error message with its position, which the node determines when it analyses the query for a subscription. */
@@ -48,18 +45,6 @@ final class SqlFailures {
         } catch (CorrosionException known) {
             return String.valueOf(known.getMessage());
         }
-        return reason(e);
-    }
-
-    /** Returns the message of SQLite, which the driver puts in parentheses after its name of the error code. */
-    static String reason(SQLException e) {
-        String message = String.valueOf(e.getMessage());
-        if (message.endsWith("(string or blob too big)") || message.equals("string or blob too big")) {
-            return "string or blob too big: a stored row may have 8 MiB, and the limit for a computed value grows with the heap (-Xmx)";
-        }
-        int open = message.indexOf('(');
-        return message.startsWith("[") && open > 0 && message.endsWith(")")
-                ? message.substring(open + 1, message.length() - 1)
-                : message;
+        return SqliteMessages.forClient(e);
     }
 }

@@ -2,6 +2,7 @@ package dev.corrosion.postgres.server;
 
 import dev.corrosion.postgres.sql.RaisedErrors;
 import dev.corrosion.postgres.type.PgException;
+import dev.corrosion.sql.SqliteMessages;
 import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.util.regex.Matcher;
@@ -12,9 +13,6 @@ final class SqlFailures {
 
     private static final Pattern CONSTRAINT =
             Pattern.compile("(?:UNIQUE|NOT NULL|CHECK|FOREIGN KEY) constraint failed:? ?(.*)");
-
-    /** The node's triggers refuse this for keys without NOT NULL, and SQLite has one code for all errors of triggers. */
-    private static final Pattern NULL_KEY = Pattern.compile("the key column .* must not be NULL");
 
     private static final int BUSY = 5;
     private static final int LOCKED = 6;
@@ -36,11 +34,11 @@ final class SqlFailures {
             return Failure.error(raised.sqlState(), String.valueOf(raised.getMessage()));
         }
         String state = e.getSQLState() == null ? "" : e.getSQLState();
-        String reason = reason(e);
+        String reason = SqliteMessages.forClient(e);
         return switch (state) {
             case "23505" -> constraint(state, "duplicate key value violates unique constraint on ", reason);
             case "23502" -> constraint(state, "null value violates not-null constraint on ", reason);
-            case "23000" -> Failure.error(NULL_KEY.matcher(reason).matches() ? "23502" : state, reason);
+            case "23000" -> Failure.error(SqliteMessages.isNullKey(reason) ? "23502" : state, reason);
             case "23514" -> constraint(state, "row violates check constraint ", reason);
             case "23503" -> constraint(state, "row violates foreign key constraint ", reason);
             case "08003" -> Failure.fatal("57P01", reason);
@@ -72,17 +70,5 @@ final class SqlFailures {
             case FULL -> "53100";
             default -> "42000".equals(e.getSQLState()) ? "42601" : "22000";
         };
-    }
-
-    /** Returns the message of SQLite, which the driver puts in parentheses after its name of the error code. */
-    static String reason(SQLException e) {
-        String message = String.valueOf(e.getMessage());
-        if (message.endsWith("(string or blob too big)") || message.equals("string or blob too big")) {
-            return "string or blob too big: a stored row may have 8 MiB, and the limit for a computed value grows with the heap (-Xmx)";
-        }
-        int open = message.indexOf('(');
-        return message.startsWith("[") && open > 0 && message.endsWith(")")
-                ? message.substring(open + 1, message.length() - 1)
-                : message;
     }
 }

@@ -1,0 +1,41 @@
+package dev.corrosion.sql;
+
+import java.sql.SQLException;
+import java.util.Objects;
+
+/** Reads the error messages of SQLite. */
+public final class SqliteMessages {
+
+    private static final String TOO_BIG = "string or blob too big";
+    private static final String KEY_COLUMN = "the key column ";
+    private static final String NOT_NULL = " must not be NULL";
+
+    private SqliteMessages() {}
+
+    /** Returns the message of SQLite, which the driver puts in parentheses after its name of the error code. */
+    public static String reason(SQLException e) {
+        String message = Objects.requireNonNullElse(e.getMessage(), e.toString());
+        int open = message.indexOf('(');
+        return message.startsWith("[") && open > 0 && message.endsWith(")")
+                ? message.substring(open + 1, message.length() - 1)
+                : message;
+    }
+
+    /** Like {@link #reason}, and names the limits if a value is too large. */
+    public static String forClient(SQLException e) {
+        String reason = reason(e);
+        return reason.equals(TOO_BIG) || String.valueOf(e.getMessage()).endsWith("(" + TOO_BIG + ")")
+                ? TOO_BIG + ": a stored row may have 8 MiB, and the limit for a computed value grows with the heap (-Xmx)"
+                : reason;
+    }
+
+    /** Returns the message with which the triggers of a replicated table refuse NULL in its key. */
+    public static String nullKey(String column, String table) {
+        return KEY_COLUMN + column + " of the replicated table " + table + NOT_NULL;
+    }
+
+    /** Recognizes {@link #nullKey} by its text, since SQLite has one code for all errors of triggers. */
+    public static boolean isNullKey(String reason) {
+        return reason.startsWith(KEY_COLUMN) && reason.endsWith(NOT_NULL);
+    }
+}
