@@ -45,10 +45,6 @@ final class ConfigCommand {
         }
     }
 
-    static boolean lacksScopeRead(CorrosionException failure) {
-        return String.valueOf(failure.getMessage()).contains("lacks the scope read");
-    }
-
     /** Finds single values that look like a condition but are none. */
     static List<Finding> findings(CorrosionClient client) {
         try {

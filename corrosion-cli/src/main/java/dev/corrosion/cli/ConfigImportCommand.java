@@ -7,6 +7,7 @@ import dev.corrosion.cli.ConfigLayout.Place;
 import dev.corrosion.cli.ConfigLayout.RowKey;
 import dev.corrosion.cli.ConfigLayout.Source;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.internal.access.Caller;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ final class ConfigImportCommand extends AgentCommand {
         try {
             present = present(client);
         } catch (CorrosionException e) {
-            if (dryRun || prunes || !ConfigCommand.lacksScopeRead(e)) {
+            if (dryRun || prunes || !Caller.lacksScopeRead(e)) {
                 throw e;
             }
             write(client, removalsWithoutReading(layout, wanted), wanted);

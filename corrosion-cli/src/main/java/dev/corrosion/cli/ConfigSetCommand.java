@@ -6,6 +6,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.cli.ConfigLayout.Place;
 import dev.corrosion.cli.ConfigLayout.RowKey;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.internal.access.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -85,7 +86,7 @@ final class ConfigSetCommand extends AgentCommand {
                     "SELECT application, profile, key, format FROM config WHERE namespace = ? AND value IS NOT NULL ORDER BY 1, 2, 3",
                     scope.namespace()));
         } catch (CorrosionException e) {
-            if (ConfigCommand.lacksScopeRead(e)) {
+            if (Caller.lacksScopeRead(e)) {
                 return List.of();
             }
             throw e;

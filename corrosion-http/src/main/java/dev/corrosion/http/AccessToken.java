@@ -1,8 +1,8 @@
 package dev.corrosion.http;
 
-import dev.corrosion.Secrets;
+import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.Token;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Secret that authenticates clients of the HTTP API, with the operations and tables it grants access to.
@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 public record AccessToken(String name, String secret, Set<Scope> scopes, Set<String> tables) {
 
     /** Minimum length of a secret in characters. 16 characters of base64 have 96 bits. */
-    public static final int MIN_SECRET = 16;
+    public static final int MIN_SECRET = Token.MIN_SECRET;
 
     /** Permitted operations. */
     public enum Scope {
@@ -27,19 +27,16 @@ public record AccessToken(String name, String secret, Set<Scope> scopes, Set<Str
     }
 
     public AccessToken {
-        if (name.isBlank()) {
-            throw new IllegalArgumentException("the name of a token must not be blank");
-        }
-        secret = Secrets.require(secret, "corrosion.http.tokens");
-        if (secret.length() < MIN_SECRET || secret.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-            throw new IllegalArgumentException("the secret of token " + name + " must have at least " + MIN_SECRET
-                    + " printable ASCII characters without spaces: generate one with `openssl rand -base64 32`");
-        }
-        if (scopes.isEmpty()) {
-            throw new IllegalArgumentException("token " + name + " has no scopes: set read, write or both");
-        }
+        tables = new Token(name, secret, internal(scopes), tables).tables();
         scopes = Set.copyOf(scopes);
-        tables = tables.stream().map(TableNames::fold).collect(Collectors.toUnmodifiableSet());
+    }
+
+    Caller caller() {
+        return new Caller(name, internal(scopes), tables);
+    }
+
+    static Set<dev.corrosion.internal.access.Scope> internal(Set<Scope> scopes) {
+        return dev.corrosion.internal.access.Scope.convert(scopes, dev.corrosion.internal.access.Scope.class);
     }
 
     /** Omits the secret. */

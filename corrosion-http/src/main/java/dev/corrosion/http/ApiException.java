@@ -1,5 +1,6 @@
 package dev.corrosion.http;
 
+import dev.corrosion.internal.access.RefusedException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,25 @@ public final class ApiException extends RuntimeException {
 
     static ApiException overloaded(String message) {
         return new ApiException(UNAVAILABLE, Map.of("retry-after", RETRY_AFTER), message, null);
+    }
+
+    static ApiException of(RefusedException e) {
+        String message = String.valueOf(e.getMessage());
+        return switch (e.reason()) {
+            case FORBIDDEN -> forbidden(message);
+            case INVALID -> new ApiException(BAD_REQUEST, Map.of(), message, e.getCause());
+            case UNAVAILABLE -> overloaded(message);
+            case FAILED -> new ApiException(FAILED, Map.of(), message, e.getCause());
+        };
+    }
+
+    /** Runs a check of permissions for code that expects this exception. */
+    static void check(Runnable check) {
+        try {
+            check.run();
+        } catch (RefusedException e) {
+            throw of(e);
+        }
     }
 
     /** Returns the HTTP status code. */

@@ -1,5 +1,6 @@
 package dev.corrosion.http;
 
+import dev.corrosion.internal.access.Caller;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -25,8 +26,7 @@ final class Authorization {
 
     Authorization(List<AccessToken> tokens) {
         this.tokens = tokens.stream()
-                .map(token ->
-                        new Known(digest(token.secret()), new Caller(token.name(), token.scopes(), token.tables())))
+                .map(token -> new Known(digest(token.secret()), token.caller()))
                 .toList();
     }
 
@@ -43,7 +43,7 @@ final class Authorization {
     Caller caller(ApiRequest request) {
         Set<AccessToken.Scope> granted = request.granted();
         if (granted != null) {
-            return new Caller("", granted, Set.of());
+            return new Caller("", AccessToken.internal(granted), Set.of());
         }
         if (tokens.isEmpty()) {
             if (!request.isTrusted()) {

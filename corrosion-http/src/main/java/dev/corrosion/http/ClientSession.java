@@ -7,6 +7,10 @@ import dev.corrosion.client.protocol.ClientMessage;
 import dev.corrosion.client.protocol.Failure;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.protocol.SessionCodec;
+import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.RefusedException;
+import dev.corrosion.internal.access.Scope;
+import dev.corrosion.internal.access.WriteAccess;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -127,11 +131,11 @@ public final class ClientSession {
     private void leave(long id, Operation.OnDisconnect leave) {
         try {
             leave.statements().forEach(statement -> {
-                caller.require(AccessToken.Scope.WRITE);
+                caller.require(Scope.WRITE);
                 WriteAccess.require(caller, statement);
             });
-        } catch (ApiException e) {
-            fail(id, e.reason());
+        } catch (RefusedException e) {
+            fail(id, String.valueOf(e.getMessage()));
             return;
         }
         onDisconnect.remove(leave.key());

@@ -4,6 +4,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.ReadAccess;
 import dev.corrosion.sql.ServiceCatalogue;
 import java.time.Duration;
 import java.util.List;

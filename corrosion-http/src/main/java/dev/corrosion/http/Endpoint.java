@@ -1,5 +1,6 @@
 package dev.corrosion.http;
 
+import dev.corrosion.internal.access.Caller;
 import reactor.core.publisher.Mono;
 
 /** Handler of one path of the API. */

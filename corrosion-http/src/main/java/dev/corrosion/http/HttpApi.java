@@ -6,6 +6,9 @@ import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Internal;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.client.protocol.SessionCodec;
+import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.ReadAccess;
+import dev.corrosion.internal.access.RefusedException;
 import dev.corrosion.memory.HeapFullException;
 import java.time.Duration;
 import java.util.List;
@@ -233,11 +236,12 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
 
     /** Releases the permit before the response, which may have to wait for a long time. */
     private Mono<ApiResponse> extended(ApiExtension extension, ApiRequest request, Caller caller) {
+        CallerPermissions permissions = new CallerPermissions(caller);
         Gate.Place permit = extensionRequests.enter();
         return request.body(limits.bodyBytes())
                 .flatMap(body -> {
                     ApiExtension.Call call = new ApiExtension.Call(
-                            request.method(), request.path(), request.query(), request.parameters(), body, caller);
+                            request.method(), request.path(), request.query(), request.parameters(), body, permissions);
                     Mono<ApiResponse> answer = extension.answerWithoutBlocking(call);
                     return answer == null
                             ? extensionWorkers.call(() -> extension.answerLater(call))
@@ -253,6 +257,9 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
     private static ApiException answer(ApiRequest request, Throwable e) {
         if (e instanceof ApiException known) {
             return known;
+        }
+        if (e instanceof RefusedException refused) {
+            return ApiException.of(refused);
         }
         if (e instanceof RequestBodyException body) {
             String reason = String.valueOf(e.getMessage());

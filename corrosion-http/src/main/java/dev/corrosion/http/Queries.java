@@ -3,6 +3,11 @@ package dev.corrosion.http;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.access.BoundQuery;
+import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.QueryFailures;
+import dev.corrosion.internal.access.ReadAccess;
+import dev.corrosion.internal.access.Scope;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
@@ -43,7 +48,7 @@ final class Queries implements Endpoint {
 
     @Override
     public Mono<ApiResponse> handle(ApiRequest request, Caller caller) {
-        caller.require(AccessToken.Scope.READ);
+        caller.require(Scope.READ);
         Parameters.requireJson(request);
         Duration requested = Parameters.timeout(request);
         Duration timeout = requested == null ? limits.queryTimeout() : requested;
@@ -69,7 +74,7 @@ final class Queries implements Endpoint {
         try {
             return QueryResult.open(database, BoundQuery.of(query), timeout, limits.rows());
         } catch (SQLException e) {
-            throw SqlFailures.of(e, corrosion, query);
+            throw QueryFailures.of(e, corrosion, query);
         }
     }
 

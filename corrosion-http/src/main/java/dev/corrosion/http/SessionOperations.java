@@ -7,7 +7,10 @@ import dev.corrosion.Operations;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
-import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.ReadAccess;
+import dev.corrosion.internal.access.Scope;
+import dev.corrosion.internal.access.WriteAccess;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +92,7 @@ final class SessionOperations {
         } else if (operation instanceof Operation.Updates updates) {
             return Flux.defer(
                     () -> { // on this thread, so that it reports the client's next transaction
-                        caller.requireRead(updates.table());
+                        caller.require(Scope.READ, updates.table());
                         return corrosion
                                 .updates(updates.table())
                                 .concatWith(Flux.error(UnfinishedStreamException::new));

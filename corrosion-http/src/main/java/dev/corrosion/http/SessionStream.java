@@ -8,6 +8,7 @@ import dev.corrosion.client.protocol.Failure;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.protocol.RowColumns;
 import dev.corrosion.client.protocol.SessionCodec;
+import dev.corrosion.internal.access.RefusedException;
 import dev.corrosion.memory.HeapMeter;
 import java.util.List;
 import org.reactivestreams.Subscription;
@@ -95,6 +96,7 @@ final class SessionStream extends BaseSubscriber<Object> {
         }
         boolean expected = error instanceof CorrosionException
                 || error instanceof ApiException
+                || error instanceof RefusedException
                 || error instanceof IllegalArgumentException;
         if (!expected) {
             log.error("Failed to execute an operation of a client", error);

@@ -3,8 +3,10 @@ package dev.corrosion.http;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Internal;
 import dev.corrosion.Statement;
-import dev.corrosion.http.AccessToken.Scope;
-import java.util.Collections;
+import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.ReadAccess;
+import dev.corrosion.internal.access.Scope;
+import dev.corrosion.internal.access.WriteAccess;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Permissions of a client that sends SQL over another protocol than HTTP. The rules are those of the HTTP API. Thread-safe.
  *
  * <p>All methods throw an {@link ApiException} with status 403 if the client does not have the permission.
+ *
+ * @deprecated the modules use {@code dev.corrosion.internal.access}
  */
+@Deprecated
 @Internal
 public final class SqlAccess {
 
@@ -27,7 +32,7 @@ public final class SqlAccess {
      */
     public SqlAccess(Corrosion corrosion, DataSource database, @Nullable AccessToken token) {
         this.reads = new ReadAccess(corrosion, database);
-        this.caller = token == null ? Caller.TRUSTED : new Caller(token.name(), token.scopes(), token.tables());
+        this.caller = token == null ? Caller.TRUSTED : token.caller();
     }
 
     /** Whether the client is restricted to some tables. */
@@ -37,7 +42,7 @@ public final class SqlAccess {
 
     /** Requires permission to read anything at all. */
     public void requireRead() {
-        caller.require(Scope.READ);
+        ApiException.check(() -> caller.require(Scope.READ));
     }
 
     /**
@@ -46,17 +51,15 @@ public final class SqlAccess {
      * @param parameters number of parameters in the SQL
      */
     public void requireRead(String sql, int parameters) {
-        caller.require(Scope.READ);
+        requireRead();
         if (caller.isLimited()) {
-            reads.require(
-                    caller,
-                    Statement.of(sql, Collections.nCopies(parameters, null).toArray()));
+            ApiException.check(() -> reads.require(caller, Statement.of(sql, new Object[parameters])));
         }
     }
 
     /** Requires write access to the table that a statement changes. */
     public void requireWrite(String sql) {
-        caller.require(Scope.WRITE);
-        WriteAccess.requireWithResult(caller, Statement.of(sql));
+        ApiException.check(() -> caller.require(Scope.WRITE));
+        ApiException.check(() -> WriteAccess.requireWithResult(caller, Statement.of(sql)));
     }
 }

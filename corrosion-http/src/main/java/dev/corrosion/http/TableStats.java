@@ -2,7 +2,9 @@ package dev.corrosion.http;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
-import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.Scope;
+import dev.corrosion.sql.SqlNames;
 import java.util.ArrayList;
 import java.util.List;
 import reactor.core.publisher.Mono;
@@ -75,7 +77,7 @@ final class TableStats implements Endpoint {
         List<String> invalid = new ArrayList<>();
         long total = 0;
         for (String table : tables) {
-            if (replicated.stream().anyMatch(name -> TableNames.same(name, table))) {
+            if (replicated.stream().anyMatch(name -> SqlNames.same(name, table))) {
                 String name = '"' + table.replace("\"", "\"\"") + '"';
                 total += corrosion
                         .query(Statement.of("SELECT count(*) AS n FROM " + name))

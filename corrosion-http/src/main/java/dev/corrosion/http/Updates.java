@@ -2,7 +2,9 @@ package dev.corrosion.http;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.TableUpdate;
-import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.Scope;
+import dev.corrosion.sql.SqlNames;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
@@ -25,10 +27,9 @@ final class Updates {
     }
 
     Mono<ApiResponse> follow(Caller caller, String table) {
-        caller.require(Scope.READ);
-        caller.requireTable(table);
+        caller.require(Scope.READ, table);
         return workers.call(() -> {
-                    if (corrosion.status().tables().stream().noneMatch(name -> TableNames.same(name, table))) {
+                    if (corrosion.status().tables().stream().noneMatch(name -> SqlNames.same(name, table))) {
                         throw ApiException.badRequest("no such replicated table: " + table);
                     }
                     return streams.enter();
@@ -43,7 +44,7 @@ final class Updates {
 
     /** Returns an ID that is equal for all clients that follow the table on this node. Streams of updates cannot be resumed. */
     private UUID id(String table) {
-        String name = corrosion.actorId() + "/" + TableNames.fold(table);
+        String name = corrosion.actorId() + "/" + SqlNames.lower(table);
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -9,6 +9,7 @@ import dev.corrosion.NodeActivity.Latency;
 import dev.corrosion.NodeActivity.Queue;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Timing;
+import dev.corrosion.internal.access.Caller;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

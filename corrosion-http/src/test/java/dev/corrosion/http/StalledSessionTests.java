@@ -12,6 +12,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.client.protocol.ClientMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.protocol.SessionCodec;
+import dev.corrosion.internal.access.Caller;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;

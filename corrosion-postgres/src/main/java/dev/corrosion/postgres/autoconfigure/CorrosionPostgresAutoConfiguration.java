@@ -2,12 +2,12 @@ package dev.corrosion.postgres.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
-import dev.corrosion.http.autoconfigure.CorrosionHttpProperties;
 import dev.corrosion.postgres.server.TlsUpgrade;
 import dev.corrosion.spring.autoconfigure.BundlePasswords;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -32,7 +32,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @ConditionalOnBean(Corrosion.class)
 @ConditionalOnLocalNode
 @Conditional(CorrosionPostgresAutoConfiguration.HasPort.class)
-@EnableConfigurationProperties({CorrosionPostgresProperties.class, CorrosionHttpProperties.class})
+@EnableConfigurationProperties(CorrosionPostgresProperties.class)
+@RegisterReflectionForBinding(TokenProperties.class)
 public final class CorrosionPostgresAutoConfiguration {
 
     /** Matches if {@code corrosion.postgres.port} is set. As with the ports of Spring Boot, -1 disables the server. */
@@ -52,7 +53,6 @@ public final class CorrosionPostgresAutoConfiguration {
     PostgresServerLifecycle corrosionPostgresServer(
             Corrosion corrosion,
             CorrosionPostgresProperties properties,
-            CorrosionHttpProperties http,
             ObjectProvider<SslBundles> bundles,
             Environment environment) {
         String bundle = properties.ssl().bundle();
@@ -60,7 +60,7 @@ public final class CorrosionPostgresAutoConfiguration {
             BundlePasswords.requireResolved(Binder.get(environment), bundle);
         }
         TlsUpgrade tls = tls(properties.ssl(), bundles.getIfAvailable());
-        return new PostgresServerLifecycle(corrosion, properties.options(tls, http.accessTokens()));
+        return new PostgresServerLifecycle(corrosion, properties.options(tls, TokenProperties.bind(environment)));
     }
 
     private static @Nullable TlsUpgrade tls(CorrosionPostgresProperties.Ssl ssl, @Nullable SslBundles bundles) {

@@ -3,7 +3,7 @@ package dev.corrosion.postgres.autoconfigure;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DurationRange;
 import dev.corrosion.Internal;
-import dev.corrosion.http.AccessToken;
+import dev.corrosion.internal.access.Token;
 import dev.corrosion.postgres.server.PostgresLimits;
 import dev.corrosion.postgres.server.PostgresOptions;
 import dev.corrosion.postgres.server.TlsUpgrade;
@@ -67,7 +67,7 @@ public record CorrosionPostgresProperties(
             @DefaultValue("60s") Duration statementTimeout,
             @DefaultValue("30s") Duration idleTimeout) {}
 
-    PostgresOptions options(@Nullable TlsUpgrade tls, List<AccessToken> tokens) {
+    PostgresOptions options(@Nullable TlsUpgrade tls, List<Token> tokens) {
         try {
             require("startup-timeout", limits.startupTimeout());
             require("statement-timeout", limits.statementTimeout());
@@ -77,14 +77,14 @@ public record CorrosionPostgresProperties(
                     port == null ? 0 : port,
                     tls,
                     ssl.clientAuth() == ClientAuth.NEED,
-                    tokens,
                     new PostgresLimits(
                             limits.maxConnections(),
                             Math.toIntExact(limits.maxMessageSize().toBytes()),
                             limits.maxStatements(),
                             limits.startupTimeout(),
                             limits.statementTimeout(),
-                            limits.idleTimeout()));
+                            limits.idleTimeout()),
+                    tokens);
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new CorrosionException("invalid corrosion.postgres.* properties: " + e.getMessage(), e);
         }

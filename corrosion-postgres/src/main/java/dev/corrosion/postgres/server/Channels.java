@@ -7,7 +7,6 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.EndOfQuery;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionLagException;
-import dev.corrosion.http.SqlAccess;
 import dev.corrosion.postgres.type.PgException;
 import java.util.HashMap;
 import java.util.Map;
@@ -42,7 +41,7 @@ final class Channels implements AutoCloseable {
      *
      * @param sql the query for SQLite; null if the client sent a mere name
      */
-    void listen(String query, @Nullable String sql, SqlAccess access) {
+    void listen(String query, @Nullable String sql, Client client) {
         if (sql == null) {
             throw new PgException(
                     "0A000",
@@ -55,7 +54,7 @@ final class Channels implements AutoCloseable {
             throw new PgException(
                     "54000", "the connection listens to " + MAX_CHANNELS + " queries: UNLISTEN some of them");
         }
-        access.requireRead(sql, 0);
+        client.requireQuery(sql);
         Notifications sender = notifications;
         if (sender == null) {
             sender = new Notifications(wire, processId);

@@ -1,7 +1,9 @@
 package dev.corrosion.postgres.server;
 
-import dev.corrosion.http.AccessToken.Scope;
-import dev.corrosion.http.SqlAccess;
+import dev.corrosion.Statement;
+import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.ReadAccess;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.postgres.catalog.Catalog;
 import dev.corrosion.postgres.sql.PgStatement.Kind;
 import dev.corrosion.postgres.sql.Plan;
@@ -9,7 +11,6 @@ import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.sql.SqlNames;
 import java.sql.SQLException;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -17,7 +18,7 @@ import java.util.regex.Pattern;
  *
  * @param parameters what it requested when it connected, such as its time zone
  */
-record Client(Catalog.SessionInfo info, SqlAccess access, Set<Scope> scopes, Map<String, String> parameters) {
+record Client(Catalog.SessionInfo info, Caller caller, ReadAccess reads, Map<String, String> parameters) {
 
     /** Tables of the catalogue, and functions that look up a table: they would show a restricted client other tables. */
     private static final Pattern REVEALING =
@@ -36,31 +37,36 @@ record Client(Catalog.SessionInfo info, SqlAccess access, Set<Scope> scopes, Map
             plan.catalog().forEach(this::requireCatalog);
             return;
         }
-        if (plan.locks() && !scopes.contains(Scope.WRITE)) {
+        if (plan.locks() && !caller.scopes().contains(Scope.WRITE)) {
             throw new PgException("42501", "the token lacks the scope write, which locks of rows need");
         }
         String written = plan.written();
         if (written != null && kind == Kind.QUERY) {
             requireRead(written); // EXPLAIN
         } else if (written != null) {
-            access.requireWrite("DELETE FROM " + SqlNames.quote(written));
+            caller.require(Scope.WRITE, written);
         }
         if (kind != Kind.COPY_IN && !plan.columnNames().isEmpty()) {
-            access.requireRead();
+            caller.require(Scope.READ);
         }
         // as on the HTTP API, a token that may write all tables may use them in its writes
-        if (kind != Kind.WRITE || access.isLimited()) {
+        if (kind != Kind.WRITE || caller.isLimited()) {
             plan.reads().forEach(this::requireRead);
         }
     }
 
     /** A query finds the tables behind a view, too. */
     private void requireRead(String table) {
-        access.requireRead("SELECT * FROM " + SqlNames.quote(table), 0);
+        requireQuery("SELECT * FROM " + SqlNames.quote(table));
+    }
+
+    /** Requires read access to all tables that a query for SQLite uses. Blocks. */
+    void requireQuery(String sql) {
+        reads.require(caller, Statement.of(sql));
     }
 
     private void requireCatalog(String name) {
-        if (access.isLimited()
+        if (caller.isLimited()
                 && REVEALING.matcher(name).matches()
                 && !HARMLESS.matcher(name).matches()) {
             throw new PgException(
@@ -73,7 +79,7 @@ record Client(Catalog.SessionInfo info, SqlAccess access, Set<Scope> scopes, Map
         Failure failure = Failure.of(e, statement);
         return e instanceof SQLException
                         && failure.sqlState().matches("(22|0A).*|54000")
-                        && !scopes.contains(Scope.READ)
+                        && !caller.scopes().contains(Scope.READ)
                 ? Failure.error(
                         failure.sqlState(), "a value is invalid; only a token with the scope read is told which")
                 : failure;

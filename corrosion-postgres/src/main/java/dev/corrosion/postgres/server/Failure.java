@@ -1,7 +1,7 @@
 package dev.corrosion.postgres.server;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.http.ApiException;
+import dev.corrosion.internal.access.RefusedException;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.postgres.protocol.FatalException;
 import dev.corrosion.postgres.protocol.MessageWriter;
@@ -24,8 +24,6 @@ record Failure(String severity, String sqlState, String message, int position) {
 
     private static final Logger log = LoggerFactory.getLogger(Failure.class);
 
-    private static final int FORBIDDEN = 403;
-
     /** Name or word that a message is about, such as in {@code column "x" does not exist}. */
     private static final Pattern SUBJECT = Pattern.compile("\"([^\"]+)\"");
 
@@ -43,8 +41,8 @@ record Failure(String severity, String sqlState, String message, int position) {
         if (e instanceof FatalException fatal) {
             return fatal(fatal.sqlState(), text(e));
         }
-        if (e instanceof ApiException api) {
-            return error(api.status() == FORBIDDEN ? "42501" : "42601", text(e));
+        if (e instanceof RefusedException refused) {
+            return error(refused.reason() == RefusedException.Reason.FORBIDDEN ? "42501" : "42601", text(e));
         }
         if (e instanceof HeapFullException) {
             return error("53200", text(e));

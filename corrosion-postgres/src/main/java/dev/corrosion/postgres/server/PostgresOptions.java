@@ -1,6 +1,8 @@
 package dev.corrosion.postgres.server;
 
 import dev.corrosion.http.AccessToken;
+import dev.corrosion.internal.access.Scope;
+import dev.corrosion.internal.access.Token;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,15 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param port TCP port to bind, 0 for any free port
  * @param tls begins TLS, which clients then have to use; null to disable it
  * @param requiresCertificate whether TLS accepts only clients with a trusted certificate. They need no token, unless there are any
- * @param tokens access tokens: the name is the user, the secret the password. If there are any, every client needs one
+ * @param users access tokens: the name is the user, the secret the password. If there are any, every client needs one
  */
 public record PostgresOptions(
         String host,
         int port,
         @Nullable TlsUpgrade tls,
         boolean requiresCertificate,
-        List<AccessToken> tokens,
-        PostgresLimits limits) {
+        PostgresLimits limits,
+        List<Token> users) {
 
     private static final int MAX_PORT = 65_535;
 
@@ -30,11 +32,40 @@ public record PostgresOptions(
         if (requiresCertificate && tls == null) {
             throw new IllegalArgumentException("client certificates require TLS: set an SSL bundle");
         }
-        tokens = List.copyOf(tokens);
+        users = List.copyOf(users);
+    }
+
+    /** @deprecated use the canonical constructor, which needs no type of the HTTP API */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public PostgresOptions(
+            String host,
+            int port,
+            @Nullable TlsUpgrade tls,
+            boolean requiresCertificate,
+            List<AccessToken> tokens,
+            PostgresLimits limits) {
+        this(host, port, tls, requiresCertificate, limits, converted(tokens));
+    }
+
+    private static List<Token> converted(List<AccessToken> tokens) {
+        return tokens.stream()
+                .map(t -> new Token(t.name(), t.secret(), Scope.convert(t.scopes(), Scope.class), t.tables()))
+                .toList();
+    }
+
+    /** @deprecated use {@link #users()} */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public List<AccessToken> tokens() {
+        return users.stream()
+                .map(t -> new AccessToken(
+                        t.name(), t.secret(), Scope.convert(t.scopes(), AccessToken.Scope.class), t.tables()))
+                .toList();
     }
 
     /** Returns options without TLS and tokens, for clients on the same machine. */
     public static PostgresOptions local(int port) {
-        return new PostgresOptions("127.0.0.1", port, null, false, List.of(), PostgresLimits.DEFAULT);
+        return new PostgresOptions("127.0.0.1", port, null, false, PostgresLimits.DEFAULT, List.of());
     }
 }

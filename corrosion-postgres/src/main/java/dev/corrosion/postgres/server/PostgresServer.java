@@ -3,7 +3,7 @@ package dev.corrosion.postgres.server;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
-import dev.corrosion.http.AccessToken;
+import dev.corrosion.internal.access.Token;
 import dev.corrosion.postgres.catalog.Catalog;
 import dev.corrosion.postgres.protocol.ScramUsers;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public final class PostgresServer implements AutoCloseable {
     private final Backend backend;
     private final Sessions sessions;
     private final Thread acceptor = new Thread(this::accept, "corrosion-postgres");
-    private @Nullable ScramUsers<AccessToken> users;
+    private @Nullable ScramUsers<Token> users;
 
     private PostgresServer(Corrosion corrosion, PostgresOptions options, ServerSocket socket) {
         this.options = options;
@@ -65,7 +65,7 @@ public final class PostgresServer implements AutoCloseable {
         String where = options.host() + ":" + options.port();
         try {
             InetAddress address = InetAddress.getByName(options.host());
-            if (!address.isLoopbackAddress() && options.tokens().isEmpty() && !options.requiresCertificate()) {
+            if (!address.isLoopbackAddress() && options.users().isEmpty() && !options.requiresCertificate()) {
                 throw new CorrosionException("the PostgreSQL port would give every machine that reaches " + where
                         + " access to the database: set corrosion.http.tokens, or corrosion.postgres.ssl.client-auth=need,"
                         + " or corrosion.postgres.host=127.0.0.1 to accept local clients only");
@@ -134,10 +134,10 @@ public final class PostgresServer implements AutoCloseable {
         }
     }
 
-    private synchronized ScramUsers<AccessToken> users() {
-        ScramUsers<AccessToken> known = users;
+    private synchronized ScramUsers<Token> users() {
+        ScramUsers<Token> known = users;
         if (known == null) {
-            known = new ScramUsers<>(options.tokens(), AccessToken::name, AccessToken::secret);
+            known = new ScramUsers<>(options.users(), Token::name, Token::secret);
             users = known;
         }
         return known;

@@ -1,7 +1,8 @@
 package dev.corrosion.postgres.server;
 
-import dev.corrosion.http.AccessToken;
-import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.ReadAccess;
+import dev.corrosion.internal.access.Token;
 import dev.corrosion.postgres.catalog.Catalog;
 import dev.corrosion.postgres.protocol.FatalException;
 import dev.corrosion.postgres.protocol.Message;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,13 +107,13 @@ final class Session implements Runnable {
         }
         try {
             String user = parameters.getOrDefault("user", "");
-            AccessToken token = startup.authenticate(user);
+            Token token = startup.authenticate(user);
             String database = parameters.getOrDefault("database", user);
             Catalog.SessionInfo info = new Catalog.SessionInfo(user, database, id);
             wire.in().setMaxLength(backend.limits().messageBytes());
             wire.keepOpen();
-            serve(new Client(
-                    info, backend.access(token), token == null ? Set.of(Scope.values()) : token.scopes(), parameters));
+            ReadAccess reads = new ReadAccess(backend.corrosion(), backend.database());
+            serve(new Client(info, token == null ? Caller.TRUSTED : token.caller(), reads, parameters));
         } finally {
             sessions.leave();
         }

@@ -1,6 +1,6 @@
 package dev.corrosion.postgres.server;
 
-import dev.corrosion.http.AccessToken;
+import dev.corrosion.internal.access.Token;
 import dev.corrosion.postgres.protocol.FatalException;
 import dev.corrosion.postgres.protocol.Message;
 import dev.corrosion.postgres.protocol.MessageWriter;
@@ -34,11 +34,11 @@ final class Startup {
     private static final int SASL_FINAL = 12;
 
     private final PostgresOptions options;
-    private final Supplier<ScramUsers<AccessToken>> users;
+    private final Supplier<ScramUsers<Token>> users;
     private final Wire wire;
 
     /** @param users called when a client authenticates, since the keys of the passwords take a while */
-    Startup(PostgresOptions options, Supplier<ScramUsers<AccessToken>> users, Wire wire) {
+    Startup(PostgresOptions options, Supplier<ScramUsers<Token>> users, Wire wire) {
         this.options = options;
         this.users = users;
         this.wire = wire;
@@ -155,11 +155,11 @@ final class Startup {
      * @return null if clients need no token
      * @throws FatalException if the user does not exist or the password is wrong
      */
-    @Nullable AccessToken authenticate(String user) throws IOException {
-        if (options.tokens().isEmpty()) {
+    @Nullable Token authenticate(String user) throws IOException {
+        if (options.users().isEmpty()) {
             return null;
         }
-        ScramExchange<AccessToken> exchange = new ScramExchange<>(users.get(), user);
+        ScramExchange<Token> exchange = new ScramExchange<>(users.get(), user);
         PgBuffer mechanisms = wire.out().begin('R').writeInt(SASL);
         MessageWriter.string(mechanisms, ScramExchange.MECHANISM).writeByte(0);
         wire.out().end();

@@ -200,7 +200,7 @@ final class Statements implements AutoCloseable {
             case ROLLBACK_TO -> transaction.rollBackTo(name);
             case SET -> set(statement);
             case RESET -> settings.reset(name);
-            case LISTEN -> channels.listen(name, statement.value(), client.access());
+            case LISTEN -> channels.listen(name, statement.value(), client);
             case UNLISTEN -> channels.unlisten(name);
             case DEALLOCATE -> {
                 if (name.isEmpty()) {

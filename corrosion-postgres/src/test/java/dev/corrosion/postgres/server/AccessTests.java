@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
-import dev.corrosion.http.AccessToken;
-import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.access.Scope;
+import dev.corrosion.internal.access.Token;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -48,8 +48,8 @@ class AccessTests {
         node.corrosion.write(Statement.of("INSERT INTO todo (id, title) VALUES (1, 'milk')"));
     }
 
-    private static AccessToken token(String name, Set<Scope> scopes, Set<String> tables) {
-        return new AccessToken(name, SECRET + name, scopes, tables);
+    private static Token token(String name, Set<Scope> scopes, Set<String> tables) {
+        return new Token(name, SECRET + name, scopes, tables);
     }
 
     @AfterAll
@@ -157,7 +157,7 @@ class AccessTests {
 
     @Test
     void otherAddressesNeedTokensOrCertificates() {
-        PostgresOptions options = new PostgresOptions("0.0.0.0", 0, null, false, List.of(), PostgresLimits.DEFAULT);
+        PostgresOptions options = new PostgresOptions("0.0.0.0", 0, null, false, PostgresLimits.DEFAULT, List.of());
 
         assertThatThrownBy(() -> PostgresServer.start(node.corrosion, options))
                 .isInstanceOf(CorrosionException.class)

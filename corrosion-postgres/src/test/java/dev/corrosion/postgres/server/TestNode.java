@@ -2,7 +2,7 @@ package dev.corrosion.postgres.server;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
-import dev.corrosion.http.AccessToken;
+import dev.corrosion.internal.access.Token;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -40,13 +40,13 @@ final class TestNode implements AutoCloseable {
         return new TestNode(directory, PostgresOptions.local(0));
     }
 
-    static TestNode start(Path directory, List<AccessToken> tokens) {
+    static TestNode start(Path directory, List<Token> tokens) {
         return new TestNode(
-                directory, new PostgresOptions("127.0.0.1", 0, null, false, tokens, PostgresLimits.DEFAULT));
+                directory, new PostgresOptions("127.0.0.1", 0, null, false, PostgresLimits.DEFAULT, tokens));
     }
 
     static TestNode start(Path directory, PostgresLimits limits) {
-        return new TestNode(directory, new PostgresOptions("127.0.0.1", 0, null, false, List.of(), limits));
+        return new TestNode(directory, new PostgresOptions("127.0.0.1", 0, null, false, limits, List.of()));
     }
 
     static PostgresLimits limits(int connections, Duration startupTimeout) {

@@ -1,9 +1,9 @@
-package dev.corrosion.http;
+package dev.corrosion.internal.access;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
-import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.access.RefusedException.Reason;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
@@ -23,7 +23,7 @@ import javax.sql.DataSource;
  * bytecode that SQLite compiles it to: its instructions open b-trees by root page, and the schema maps root pages to tables. This
  * also covers views and subqueries. Anything but an ordinary table is refused, such as the schema table and virtual tables.
  */
-final class ReadAccess {
+public final class ReadAccess {
 
     /** Opcodes that open a b-tree: its root page is operand P2, its database operand P3, where 0 is the main database. */
     private static final Set<String> OPENING = Set.of("openread", "reopenidx", "openwrite");
@@ -41,7 +41,7 @@ final class ReadAccess {
     private final Corrosion corrosion;
     private final DataSource database;
 
-    ReadAccess(Corrosion corrosion, DataSource database) {
+    public ReadAccess(Corrosion corrosion, DataSource database) {
         this.corrosion = corrosion;
         this.database = database;
     }
@@ -49,9 +49,9 @@ final class ReadAccess {
     /**
      * Requires read access to all tables that a query uses. Blocks.
      *
-     * @throws ApiException if the client does not have it
+     * @throws RefusedException if the client does not have it
      */
-    void require(Caller caller, Statement query) {
+    public void require(Caller caller, Statement query) {
         caller.require(Scope.READ);
         if (!caller.isLimited()) {
             return;
@@ -69,12 +69,12 @@ final class ReadAccess {
                 caller.requireTable(owner);
             }
         } catch (SQLException e) {
-            throw SqlFailures.of(e, corrosion, query);
+            throw QueryFailures.of(e, corrosion, query);
         }
     }
 
     /** Like {@link #require}, but a client may also ask for the columns of a table that it may read or write. */
-    void requireRowsOrColumns(Caller caller, Statement query) {
+    public void requireRowsOrColumns(Caller caller, Statement query) {
         if (COLUMN_QUERIES.contains(query.sql())
                 && !caller.scopes().isEmpty()
                 && query.named().isEmpty()
@@ -94,9 +94,9 @@ final class ReadAccess {
                 return;
             }
         } catch (CorrosionException e) {
-            throw new ApiException(ApiException.BAD_REQUEST, String.valueOf(e.getMessage()), e);
+            throw new RefusedException(Reason.INVALID, String.valueOf(e.getMessage()), e);
         }
-        throw ApiException.forbidden("token " + caller.name()
+        throw RefusedException.forbidden("token " + caller.name()
                 + " is restricted to some tables, so its queries must be SELECT, VALUES or WITH ... SELECT");
     }
 
@@ -129,8 +129,8 @@ final class ReadAccess {
         return owners;
     }
 
-    private static ApiException noTable(Caller caller) {
-        return ApiException.forbidden("token " + caller.name()
+    private static RefusedException noTable(Caller caller) {
+        return RefusedException.forbidden("token " + caller.name()
                 + " is restricted to some tables, but the query reads the schema or a virtual table");
     }
 }

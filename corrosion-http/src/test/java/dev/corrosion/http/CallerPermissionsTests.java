@@ -2,23 +2,35 @@ package dev.corrosion.http;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.mock;
 
 import dev.corrosion.http.AccessToken.Scope;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class CallerTests {
+class CallerPermissionsTests {
 
     @Test
     void tableNamesAreComparedLikeInSqlite() {
         AccessToken token =
                 new AccessToken("limited", "k3J9-0123456789-xQ7", Set.of(Scope.READ), Set.of("\u00c4pfel", "Todo"));
-        Caller caller = new Caller(token.name(), token.scopes(), token.tables());
+        CallerPermissions caller = new CallerPermissions(token.caller());
 
         assertThatCode(() -> caller.requireRead("TODO")).doesNotThrowAnyException();
         assertThatCode(() -> caller.requireRead("\u00c4PFEL")).doesNotThrowAnyException();
         assertThatThrownBy(() -> caller.requireRead("\u00e4pfel"))
                 .as("different table")
                 .isInstanceOf(ApiException.class);
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void releasedSqlAccessStillRefusesWithStatus403() {
+        AccessToken token = new AccessToken("limited", "k3J9-0123456789-xQ7", Set.of(Scope.WRITE), Set.of("todo"));
+        SqlAccess access = new SqlAccess(mock(), mock(), token);
+
+        access.requireWrite("DELETE FROM todo");
+        assertThatThrownBy(() -> access.requireWrite("DELETE FROM other")).hasFieldOrPropertyWithValue("status", 403);
+        assertThatThrownBy(() -> access.requireRead("SELECT 1", 0)).hasFieldOrPropertyWithValue("status", 403);
     }
 }

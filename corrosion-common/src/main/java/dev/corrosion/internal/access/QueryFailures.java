@@ -1,8 +1,9 @@
-package dev.corrosion.http;
+package dev.corrosion.internal.access;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.access.RefusedException.Reason;
 import dev.corrosion.sql.SqliteMessages;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
@@ -11,8 +12,8 @@ import java.sql.SQLNonTransientException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTransientConnectionException;
 
-/** Converts SQL exceptions of queries to API exceptions. */
-final class SqlFailures {
+/** Converts SQL exceptions of queries to refusals. */
+public final class QueryFailures {
 
     /** SQL state of statements that are refused because they write. */
     private static final String READ_ONLY = "25006";
@@ -20,22 +21,22 @@ final class SqlFailures {
     /** Primary result code of SQLite for errors in the statement itself. */
     private static final int SQLITE_ERROR = 1;
 
-    private SqlFailures() {}
+    private QueryFailures() {}
 
     /** Converts an exception that was thrown before the first row. Errors in the SQL include their position. */
-    static ApiException of(SQLException e, Corrosion corrosion, Statement query) {
+    public static RefusedException of(SQLException e, Corrosion corrosion, Statement query) {
         if (READ_ONLY.equals(e.getSQLState())) {
-            return ApiException.badRequest("not a query: send statements that change data to /v1/transactions");
+            return RefusedException.invalid("not a query: send statements that change data to /v1/transactions");
         }
         if (e instanceof SQLSyntaxErrorException) {
-            return ApiException.badRequest(withPlace(e, corrosion, query));
+            return RefusedException.invalid(withPlace(e, corrosion, query));
         }
         if (e instanceof SQLTransientConnectionException || e instanceof SQLNonTransientConnectionException) {
-            return ApiException.overloaded(SqliteMessages.forClient(e));
+            return new RefusedException(Reason.UNAVAILABLE, SqliteMessages.forClient(e), null);
         }
         boolean refused = e instanceof SQLNonTransientException || e instanceof SQLDataException;
         boolean bad = refused || (e.getErrorCode() & 0xff) == SQLITE_ERROR;
-        return new ApiException(bad ? ApiException.BAD_REQUEST : ApiException.FAILED, SqliteMessages.forClient(e), e);
+        return new RefusedException(bad ? Reason.INVALID : Reason.FAILED, SqliteMessages.forClient(e), e);
     }
 
     /** Returns the error message with its position, which the node determines when it analyses the query for a subscription. */

@@ -1,7 +1,8 @@
-package dev.corrosion.http;
+package dev.corrosion.internal.access;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.access.RefusedException.Reason;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Query whose parameters are ordered by the indexes that SQLite assigns to them: for named parameters, the order of their first
  * occurrence. JDBC does not support named parameters.
  */
-final class BoundQuery {
+public final class BoundQuery {
 
     private final String sql;
     private final List<@Nullable Object> values;
@@ -27,20 +28,20 @@ final class BoundQuery {
         this.values = values;
     }
 
-    /** @throws ApiException if the values do not match the parameters of the statement */
-    static BoundQuery of(Statement statement) {
+    /** @throws RefusedException if the values do not match the parameters of the statement */
+    public static BoundQuery of(Statement statement) {
         List<SqlToken> parameters;
         try {
             parameters = SqlTokenizer.tokenize(statement.sql()).stream()
                     .filter(token -> token.kind() == SqlToken.Kind.PARAMETER)
                     .toList();
         } catch (CorrosionException e) {
-            throw new ApiException(ApiException.BAD_REQUEST, String.valueOf(e.getMessage()), e);
+            throw new RefusedException(Reason.INVALID, String.valueOf(e.getMessage()), e);
         }
         boolean positional = parameters.stream().anyMatch(token -> token.text().startsWith("?"));
         boolean named = parameters.stream().anyMatch(token -> !token.text().startsWith("?"));
         if (positional && named) {
-            throw ApiException.badRequest("a statement must not mix positional and named parameters");
+            throw RefusedException.invalid("a statement must not mix positional and named parameters");
         }
         return new BoundQuery(
                 statement.sql(), named ? named(statement, parameters) : positional(statement, parameters));
@@ -48,7 +49,7 @@ final class BoundQuery {
 
     private static List<@Nullable Object> positional(Statement statement, List<SqlToken> parameters) {
         if (!statement.named().isEmpty()) {
-            throw ApiException.badRequest("the statement has no named parameters, but values are given for "
+            throw RefusedException.invalid("the statement has no named parameters, but values are given for "
                     + statement.named().keySet());
         }
         int highest = 0;
@@ -57,7 +58,7 @@ final class BoundQuery {
         }
         int given = statement.parameters().size();
         if (given != highest) {
-            throw ApiException.badRequest(
+            throw RefusedException.invalid(
                     "the statement has " + highest + " parameters, but " + given + " values are given");
         }
         return statement.parameters();
@@ -67,13 +68,13 @@ final class BoundQuery {
         try {
             return Integer.parseInt(parameter.text().substring(1));
         } catch (NumberFormatException e) {
-            throw new ApiException(ApiException.BAD_REQUEST, "invalid parameter: " + parameter.text(), e);
+            throw new RefusedException(Reason.INVALID, "invalid parameter: " + parameter.text(), e);
         }
     }
 
     private static List<@Nullable Object> named(Statement statement, List<SqlToken> parameters) {
         if (!statement.parameters().isEmpty()) {
-            throw ApiException.badRequest("the statement has named parameters, but the values are given by position");
+            throw RefusedException.invalid("the statement has named parameters, but the values are given by position");
         }
         List<@Nullable Object> values = new ArrayList<>();
         Set<String> texts = new LinkedHashSet<>();
@@ -82,7 +83,7 @@ final class BoundQuery {
             if (texts.add(parameter.text())) {
                 String name = parameter.text().substring(1);
                 if (!statement.named().containsKey(name)) {
-                    throw ApiException.badRequest("parameter " + parameter.text() + " has no value");
+                    throw RefusedException.invalid("parameter " + parameter.text() + " has no value");
                 }
                 values.add(statement.named().get(name));
                 used.add(name);
@@ -90,14 +91,14 @@ final class BoundQuery {
         }
         for (String name : statement.named().keySet()) {
             if (!used.contains(name)) {
-                throw ApiException.badRequest("the statement has no parameter :" + name);
+                throw RefusedException.invalid("the statement has no parameter :" + name);
             }
         }
         return values;
     }
 
     /** @param prefix inserted before the SQL */
-    PreparedStatement prepare(Connection connection, String prefix) throws SQLException {
+    public PreparedStatement prepare(Connection connection, String prefix) throws SQLException {
         PreparedStatement prepared = connection.prepareStatement(prefix + sql);
         for (int i = 0; i < values.size(); i++) {
             prepared.setObject(i + 1, values.get(i));

@@ -1,4 +1,4 @@
-package dev.corrosion.http;
+package dev.corrosion.internal.access;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
@@ -14,7 +14,7 @@ import java.util.Set;
  * WITH, SELECT, a FROM that does not belong to DELETE, and IN followed by a table name. This may refuse harmless statements, but
  * never accepts a forbidden one.
  */
-final class WriteAccess {
+public final class WriteAccess {
 
     private static final Set<String> REFUSED = Set.of("WITH", "SELECT", "FROM");
 
@@ -25,19 +25,19 @@ final class WriteAccess {
         this.tokens = tokens;
     }
 
-    /** @throws ApiException if the client does not have access */
-    static void require(Caller caller, Statement statement) {
+    /** @throws RefusedException if the client does not have access */
+    public static void require(Caller caller, Statement statement) {
         if (caller.isLimited()) {
             caller.requireTable(new WriteAccess(tokenize(statement)).target(caller));
         }
     }
 
     /** Like {@link #require}, for protocols that answer with the rows of a RETURNING clause. */
-    static void requireWithResult(Caller caller, Statement statement) {
+    public static void requireWithResult(Caller caller, Statement statement) {
         require(caller, statement);
-        if (!caller.scopes().contains(AccessToken.Scope.READ) && returnsRows(tokenize(statement))) {
-            throw ApiException.forbidden(
-                    "token " + caller.name() + " lacks the scope read, which RETURNING and queries need");
+        if (!caller.scopes().contains(Scope.READ) && returnsRows(tokenize(statement))) {
+            throw RefusedException.forbidden(
+                    "token " + caller.name() + Caller.LACKS_SCOPE + "read, which RETURNING and queries need");
         }
     }
 
@@ -51,7 +51,7 @@ final class WriteAccess {
         try {
             return SqlTokenizer.tokenize(statement.sql());
         } catch (CorrosionException e) {
-            throw ApiException.badRequest(e.getMessage() + " in: " + statement.sql());
+            throw RefusedException.invalid(e.getMessage() + " in: " + statement.sql());
         }
     }
 
@@ -108,8 +108,8 @@ final class WriteAccess {
         return at < tokens.size() ? tokens.get(at++).text().toUpperCase(Locale.ROOT) : "";
     }
 
-    private static ApiException refused(Caller caller, String what) {
-        return ApiException.forbidden(
+    private static RefusedException refused(Caller caller, String what) {
+        return RefusedException.forbidden(
                 "token " + caller.name() + " is restricted to some tables, which does not permit " + what);
     }
 }
