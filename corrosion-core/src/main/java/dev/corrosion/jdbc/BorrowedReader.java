@@ -1,5 +1,6 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.internal.TransactionTimeoutException;
 import java.sql.Connection;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +26,11 @@ final class BorrowedReader extends BorrowedConnection {
     void revokeIfIdle() {
         revokeIfIdle(
                 idleTimeout.toNanos(),
-                () -> SqlExceptions.rolledBack("this result or read-only transaction was closed after it was idle"
-                        + " for " + idleTimeout + " (DataSourceOptions.idleTimeout), since it prevents SQLite from"
-                        + " emptying the WAL; repeat the read"));
+                () -> new TransactionTimeoutException(
+                        "this result or read-only transaction was closed after it was idle for " + idleTimeout
+                                + " (DataSourceOptions.idleTimeout), since it prevents SQLite from emptying the WAL;"
+                                + " repeat the read",
+                        true));
     }
 
     /** Returns whether a transaction holds a snapshot. */

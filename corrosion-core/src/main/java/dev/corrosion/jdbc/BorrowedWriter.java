@@ -1,6 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.internal.TransactionTimeoutException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -138,14 +139,14 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
             } else if (left <= 0) {
                 String why = "it took longer than " + options.transactionTimeout()
                         + " (DataSourceOptions.transactionTimeout)";
-                warn(revoke(() -> tookTooLong(why)), why);
+                warn(revoke(() -> tookTooLong(why, false)), why);
             } else if (idleLeft <= 0) {
                 String why = "it was idle for " + options.idleTimeout() + " (DataSourceOptions.idleTimeout)";
-                warn(revokeIfIdle(idleNanos, () -> tookTooLong(why)), why);
+                warn(revokeIfIdle(idleNanos, () -> tookTooLong(why, true)), why);
             } else if (urgentLeft <= 0 && urgent.getAsBoolean()) {
                 String why = "it was idle for " + options.urgentIdleTimeout()
                         + " and a change of the service catalogue was waiting";
-                warn(revokeIfIdle(urgentNanos, () -> tookTooLong(why)), why);
+                warn(revokeIfIdle(urgentNanos, () -> tookTooLong(why, true)), why);
             } else {
                 await(Math.min(Math.min(left, idleLeft), Math.max(urgentLeft, URGENT_CHECK_NANOS)));
             }
@@ -170,11 +171,12 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
         }
     }
 
-    private static SQLException tookTooLong(String why) {
-        return SqlExceptions.rolledBack(
+    private static SQLException tookTooLong(String why, boolean idle) {
+        return new TransactionTimeoutException(
                 "the transaction was rolled back because " + why + "; nothing was written. An open transaction"
                         + " blocks all other writes and the changes of peers: keep slow work out of transactions,"
-                        + " and end each one");
+                        + " and end each one",
+                idle);
     }
 
     @Override

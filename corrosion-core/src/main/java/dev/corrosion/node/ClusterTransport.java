@@ -4,6 +4,8 @@ import dev.corrosion.ActorId;
 import dev.corrosion.CertificateSource;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.internal.OpeningException;
+import dev.corrosion.internal.OpeningException.Reason;
 import dev.corrosion.node.members.SeedResolver;
 import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.node.security.RevocationList;
@@ -98,10 +100,17 @@ final class ClusterTransport {
 
     private static NodeIdentity identity(CorrosionOptions options, ActorId actorId, Clock clock) {
         CertificateSource certificates = options.certificates();
-        if (certificates != null) {
-            return CertificateIdentity.of(certificates.load(), actorId, clock);
+        if (certificates == null) {
+            return issue(authorities(options), actorId, clock);
         }
-        return issue(authorities(options), actorId, clock);
+        try {
+            return CertificateIdentity.of(certificates.load(), actorId, clock);
+        } catch (CorrosionException e) {
+            // Sources belong to the API and cannot name the reason. A subclass keeps its type.
+            throw e.getClass() == CorrosionException.class
+                    ? new OpeningException(Reason.CERTIFICATES, String.valueOf(e.getMessage()), e.getCause())
+                    : e;
+        }
     }
 
     private static NodeIdentity issue(List<ClusterAuthority> authorities, ActorId actorId, Clock clock) {

@@ -2,6 +2,8 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Synchronous;
+import dev.corrosion.internal.OpeningException;
+import dev.corrosion.internal.OpeningException.Reason;
 import dev.corrosion.memory.Heap;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -180,9 +182,9 @@ final class ConnectionFactory {
         return explained;
     }
 
-    private static CorrosionException explain(Path file, SQLException e) {
+    static CorrosionException explain(Path file, SQLException e) {
         if (e.getCause() instanceof NativeLibraryNotFoundException) {
-            return new CorrosionException(NativeLibrary.advice(), e);
+            return new OpeningException(Reason.NATIVE_LIBRARY, NativeLibrary.advice(), e);
         }
         int code = SqlErrors.code(e);
         if (code == SqlErrors.NOT_A_DATABASE || code == SqlErrors.CORRUPT) {

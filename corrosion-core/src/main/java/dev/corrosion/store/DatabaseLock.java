@@ -2,6 +2,8 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.internal.OpeningException;
+import dev.corrosion.internal.OpeningException.Reason;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -71,7 +73,7 @@ public final class DatabaseLock implements AutoCloseable {
             throw e;
         }
         lock.close();
-        throw new CorrosionException("the database " + database
+        throw new OpeningException(Reason.DATABASE_IN_USE, "the database " + database
                 + " is open in another node or process; configure a separate file for" + " each node");
     }
 

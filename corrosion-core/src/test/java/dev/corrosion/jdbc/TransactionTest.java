@@ -12,6 +12,7 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
+import dev.corrosion.internal.TransactionTimeoutException;
 import dev.corrosion.store.Database;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -194,6 +195,8 @@ class TransactionTest {
             add(connection, "lost");
             assertThatThrownBy(() -> execute(connection, "INSERT INTO todo (id) " + ENDLESS))
                     .isInstanceOf(SQLTransactionRollbackException.class)
+                    .isInstanceOfSatisfying(TransactionTimeoutException.class, e -> assertThat(e.wasIdle())
+                            .isFalse())
                     .hasMessageContaining("DataSourceOptions.transactionTimeout");
             connection.rollback();
             writeByTheNode("next");
@@ -364,11 +367,12 @@ class TransactionTest {
 
     @Test
     void limitsOpenResultsAndClosesIdleOnes() throws SQLException {
+        List<ResultSet> results = new ArrayList<>();
         List<Connection> connections = new ArrayList<>();
         for (int i = 0; i < JdbcReaderPool.MAX_READERS; i++) {
             Connection connection = node.connect(PATIENT.withIdleTimeout(Duration.ofSeconds(1)));
             connections.add(connection);
-            connection.createStatement().executeQuery("SELECT 1");
+            results.add(connection.createStatement().executeQuery("SELECT 1"));
         }
         try (Connection impatient = node.connect(PATIENT.withWaitTimeout(SHORT));
                 Connection patient = node.connect()) {
@@ -377,6 +381,9 @@ class TransactionTest {
                     .hasMessageContaining(JdbcReaderPool.MAX_READERS + " readers");
             assertThat(ids(patient)).isEmpty();
         }
+        assertThat(results).anySatisfy(result -> assertThatThrownBy(result::next)
+                .isInstanceOfSatisfying(TransactionTimeoutException.class, e -> assertThat(e.wasIdle())
+                        .isTrue()));
         for (Connection connection : connections) {
             connection.close();
         }

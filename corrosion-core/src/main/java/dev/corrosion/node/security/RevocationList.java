@@ -4,6 +4,8 @@ import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.TextFile;
+import dev.corrosion.internal.OpeningException;
+import dev.corrosion.internal.OpeningException.Reason;
 import dev.corrosion.transport.identity.Revocations;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,14 +36,14 @@ public final class RevocationList {
         try {
             Revocations revoked = Revocations.parse(entries);
             if (revoked.actors().contains(self)) {
-                throw new CorrosionException("this node itself, actor " + self
+                throw new OpeningException(Reason.CERTIFICATES, "this node itself, actor " + self
                         + ", has been revoked (corrosion.security.revoked) and is excluded from the cluster."
                         + " Start it with an empty data directory and new certificates, or remove it from the list");
             }
             return revoked;
         } catch (IllegalArgumentException e) {
-            throw new CorrosionException(
-                    "the revocation list (corrosion.security.revoked" + (file == null ? "" : " and " + file)
+            throw new OpeningException(
+                    Reason.CERTIFICATES, "the revocation list (corrosion.security.revoked" + (file == null ? "" : " and " + file)
                             + ") is invalid: " + e.getMessage(),
                     e);
         }

@@ -2,6 +2,8 @@ package dev.corrosion.transport.network;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.IpNetwork;
+import dev.corrosion.internal.OpeningException;
+import dev.corrosion.internal.OpeningException.Reason;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Comparator;
@@ -50,7 +52,7 @@ public final class NetworkAddress {
                         .ip();
             }
         }
-        throw new CorrosionException("this machine has no address in the networks of the cluster, "
+        throw new OpeningException(Reason.NO_ADDRESS_IN_NETWORK, "this machine has no address in the networks of the cluster, "
                 + text(networks) + "; its addresses are "
                 + all.stream().map(candidate -> candidate.ip().getHostAddress()).collect(Collectors.joining(", "))
                 + ": correct corrosion.cluster.network, or set corrosion.cluster.host");

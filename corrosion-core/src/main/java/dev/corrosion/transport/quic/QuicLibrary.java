@@ -1,6 +1,8 @@
 package dev.corrosion.transport.quic;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.OpeningException;
+import dev.corrosion.internal.OpeningException.Reason;
 import io.netty.handler.codec.quic.Quic;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -30,11 +32,13 @@ final class QuicLibrary {
      */
     static void require() {
         if (!Quic.isAvailable()) {
-            Throwable cause = Quic.unavailabilityCause();
-            throw new CorrosionException(
-                    "cannot load the native library of QUIC" + (Musl.isUsedByThisProcess() ? MUSL : reason(cause)),
-                    cause);
+            throw failure(Quic.unavailabilityCause(), Musl.isUsedByThisProcess());
         }
+    }
+
+    static CorrosionException failure(Throwable cause, boolean musl) {
+        String message = "cannot load the native library of QUIC" + (musl ? MUSL : reason(cause));
+        return new OpeningException(musl ? Reason.MUSL : Reason.NATIVE_LIBRARY, message, cause);
     }
 
     static String reason(Throwable cause) {

@@ -2,6 +2,7 @@ package dev.corrosion.transport.quic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.internal.OpeningException.Reason;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,5 +40,13 @@ class QuicLibraryTest {
         System.setProperty(DIRECTORY, temporary.toString());
         assertThat(QuicLibrary.reason(new UnsatisfiedLinkError("no netty_quiche")))
                 .contains("Linux with glibc", "no netty_quiche");
+    }
+
+    @Test
+    void failureTellsMuslFromOtherCauses() {
+        UnsatisfiedLinkError cause = new UnsatisfiedLinkError("no netty_quiche");
+
+        assertThat(QuicLibrary.failure(cause, true)).hasFieldOrPropertyWithValue("reason", Reason.MUSL);
+        assertThat(QuicLibrary.failure(cause, false)).hasFieldOrPropertyWithValue("reason", Reason.NATIVE_LIBRARY);
     }
 }

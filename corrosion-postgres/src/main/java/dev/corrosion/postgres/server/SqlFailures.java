@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.internal.TransactionTimeoutException;
 import dev.corrosion.postgres.sql.RaisedErrors;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.sql.SqliteMessages;
@@ -35,6 +36,9 @@ final class SqlFailures {
         }
         String state = e.getSQLState() == null ? "" : e.getSQLState();
         String reason = SqliteMessages.forClient(e);
+        if (e instanceof TransactionTimeoutException timeout) {
+            return Failure.error(timeout.wasIdle() ? "25P03" : "25P04", reason);
+        }
         return switch (state) {
             case "23505" -> constraint(state, "duplicate key value violates unique constraint on ", reason);
             case "23502" -> constraint(state, "null value violates not-null constraint on ", reason);
@@ -43,16 +47,10 @@ final class SqlFailures {
             case "23503" -> constraint(state, "row violates foreign key constraint ", reason);
             case "08003" -> Failure.fatal("57P01", reason);
             case "08004" -> Failure.error("40001", reason); // not class 08, for which clients close the connection
-            case "40000" -> Failure.error(ended(reason), reason);
             case "42000", "HY000", "" ->
                 Failure.error(reason.startsWith("no such function") ? "42883" : code(e), reason);
             default -> Failure.error(state, reason);
         };
-    }
-
-    /** The node rolls back transactions that block others for too long. */
-    private static String ended(String reason) {
-        return reason.contains("was idle for") ? "25P03" : reason.contains("took longer than") ? "25P04" : "40000";
     }
 
     private static Failure constraint(String state, String what, String reason) {

@@ -3,6 +3,8 @@ package dev.corrosion.spring.autoconfigure;
 import dev.corrosion.CertificateSource;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeCertificates;
+import dev.corrosion.internal.OpeningException;
+import dev.corrosion.internal.OpeningException.Reason;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -29,14 +31,14 @@ final class BundleCertificates implements CertificateSource {
     BundleCertificates(String name, @Nullable SslBundles bundles) {
         this.name = name;
         if (bundles == null) {
-            throw new CorrosionException("Cannot use the SSL bundle '" + name
+            throw new OpeningException(Reason.CERTIFICATES, "Cannot use the SSL bundle '" + name
                     + "' (corrosion.security.bundle) because SslAutoConfiguration is" + " excluded; include it again");
         }
         try {
             this.bundle = bundles.getBundle(name);
         } catch (NoSuchSslBundleException e) {
-            throw new CorrosionException(
-                    "SSL bundle '" + name
+            throw new OpeningException(
+                    Reason.CERTIFICATES, "SSL bundle '" + name
                             + "' (corrosion.security.bundle) does not exist; define spring.ssl.bundle.pem." + name
                             + ".* or use one of " + bundles.getBundleNames(),
                     e);

@@ -1,6 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.OpeningException;
+import dev.corrosion.internal.OpeningException.Reason;
 import java.net.BindException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
@@ -21,33 +22,43 @@ final class OpeningFailure {
                     + " netty-codec-classes-quic, are on the class path, and that java.io.tmpdir is writable and not"
                     + " mounted with noexec.";
 
-    private static final Optional<String> CERTIFICATES = Optional.of(
+    private static final String CERTIFICATES =
             "Correct the SSL bundle (corrosion.security.bundle, defined by spring.ssl.bundle.pem.*). It must contain the"
                     + " private key and certificate of the node, intermediate certificates if there are any, and the trusted"
-                    + " authorities. The tool dev.corrosion.tls.Tls shows the content of a file and creates certificates.");
+                    + " authorities. The tool dev.corrosion.tls.Tls shows the content of a file and creates certificates.";
 
     private OpeningFailure() {}
 
+    /** For certificates the causes are examined first, since one such as an expiry is more specific. */
     static Optional<String> action(List<Throwable> causes) {
+        Optional<Reason> reason = causes.stream()
+                .filter(OpeningException.class::isInstance)
+                .map(cause -> ((OpeningException) cause).reason())
+                .findFirst();
+        if (reason.isPresent() && reason.get() != Reason.CERTIFICATES) {
+            return reason.map(OpeningFailure::action);
+        }
         return causes.stream()
-                .flatMap(cause -> action(cause).stream())
+                .flatMap(cause -> foreignAction(cause).stream())
                 .findFirst()
-                .or(() -> causes.stream().anyMatch(OpeningFailure::isOfCertificates) ? CERTIFICATES : Optional.empty());
+                .or(() -> reason.map(OpeningFailure::action));
     }
 
-    /**
-     * Returns whether a failure concerns certificates. Checked last, because it is less specific than the other causes.
-     */
-    private static boolean isOfCertificates(Throwable cause) {
-        String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
-        return cause instanceof CorrosionException
-                && (message.contains("certificate")
-                        || message.contains("private key")
-                        || message.contains("ssl bundle")
-                        || message.contains("-----begin"));
+    private static String action(Reason reason) {
+        return switch (reason) {
+            case NO_ADDRESS_IN_NETWORK ->
+                "Correct corrosion.cluster.network, or set corrosion.cluster.host on this machine.";
+            case DATABASE_IN_USE ->
+                "Stop the other process, or set corrosion.node.data-directory to another directory. Each node needs a"
+                        + " database of its own.";
+            case NATIVE_LIBRARY -> NATIVE_LIBRARY;
+            case MUSL -> MUSL;
+            case CERTIFICATES -> CERTIFICATES;
+        };
     }
 
-    private static Optional<String> action(Throwable cause) {
+    /** Returns the action for an exception of the JDK, of which some differ by their text only. */
+    private static Optional<String> foreignAction(Throwable cause) {
         String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
         if (cause instanceof BindException) {
             return Optional.of(message.contains("in use") ? portInUse() : addressNotHere());
@@ -57,21 +68,10 @@ final class OpeningFailure {
                     "Renew the certificate if it has expired. If it is not valid yet, check the clocks of this machine"
                             + " and of the machine that issued it.");
         }
-        if (message.contains("no address in the networks of the cluster")) {
-            return Optional.of("Correct corrosion.cluster.network, or set corrosion.cluster.host on this machine.");
-        }
-        if (message.contains("is open in another node or process")) {
-            return Optional.of(
-                    "Stop the other process, or set corrosion.node.data-directory to another directory. Each node needs a"
-                            + " database of its own.");
-        }
         boolean ofLibrary = message.contains("sqlite") || message.contains("netty") || message.contains("quic");
-        if (message.contains("native library")
-                || cause instanceof UnsatisfiedLinkError
-                || (cause instanceof LinkageError && ofLibrary)) {
-            return Optional.of(message.contains("runs on musl") ? MUSL : NATIVE_LIBRARY);
-        }
-        return Optional.empty();
+        return cause instanceof UnsatisfiedLinkError || (cause instanceof LinkageError && ofLibrary)
+                ? Optional.of(NATIVE_LIBRARY)
+                : Optional.empty();
     }
 
     private static String portInUse() {

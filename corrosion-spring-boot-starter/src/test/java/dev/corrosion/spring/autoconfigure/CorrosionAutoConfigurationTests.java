@@ -10,6 +10,8 @@ import dev.corrosion.InsecureClusterException;
 import dev.corrosion.MembershipOptions;
 import dev.corrosion.MembershipPreset;
 import dev.corrosion.SubscriptionLimits;
+import dev.corrosion.internal.OpeningException;
+import dev.corrosion.internal.OpeningException.Reason;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.StubCorrosion;
@@ -217,9 +219,12 @@ class CorrosionAutoConfigurationTests {
     @Test
     void suggestsActionsForEnvironmentFailures() {
         assertThat(actionFor(new UnsatisfiedLinkError("netty_quiche42"))).contains("netty-codec-native-quic");
-        assertThat(actionFor(new CorrosionException("cannot load the native library: this process runs on musl")))
+        assertThat(actionFor(new OpeningException(Reason.MUSL, "no library", new UnsatisfiedLinkError("quiche"))))
                 .contains("eclipse-temurin", "corrosion.agent=http://");
-        assertThat(actionFor(new CertificateExpiredException("NotAfter: 2020"))).contains("clock", "Renew");
+        assertThat(actionFor(new OpeningException(Reason.NATIVE_LIBRARY, "no library")))
+                .contains("sqlite-jdbc");
+        assertThat(actionFor(new OpeningException(Reason.CERTIFICATES, "refused", new CertificateExpiredException())))
+                .contains("clock", "Renew");
     }
 
     private static String actionFor(Throwable cause) {
@@ -280,7 +285,7 @@ class CorrosionAutoConfigurationTests {
         node.withPropertyValues("corrosion.cluster.network=203.0.113.0/24").run(context -> {
             FailureAnalysis analysis = new CorrosionFailureAnalyzer().analyze(context.getStartupFailure());
             assertThat(analysis.getDescription()).contains("203.0.113.0/24", "127.0.0.1");
-            assertThat(analysis.getAction()).contains("corrosion.cluster.network");
+            assertThat(analysis.getAction()).contains("Correct corrosion.cluster.network");
         });
     }
 

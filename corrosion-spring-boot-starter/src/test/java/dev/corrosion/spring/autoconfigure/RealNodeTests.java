@@ -248,6 +248,17 @@ class RealNodeTests {
         });
     }
 
+    @Test
+    void reportsRevocationsAsFailuresOfCertificates() {
+        StringBuilder self = new StringBuilder();
+        runner.run(context -> self.append(context.getBean(Corrosion.class).actorId()));
+
+        assertThat(analysisOfStart("corrosion.security.revoked=" + self).getAction())
+                .contains("dev.corrosion.tls.Tls");
+        assertThat(analysisOfStart("corrosion.security.revoked=nobody").getAction())
+                .contains("dev.corrosion.tls.Tls");
+    }
+
     record Counted(String id, Instant seen, List<String> tags) {}
 
     @Test

@@ -113,7 +113,7 @@ class SslBundleTests {
             var analysis = new CorrosionFailureAnalyzer().analyze(failure);
             assertThat(analysis.getDescription())
                     .contains("SSL bundle 'other' (corrosion.security.bundle) does not exist", "[cluster]");
-            assertThat(analysis.getAction()).contains("corrosion.security.bundle");
+            assertThat(analysis.getAction()).contains("Correct the SSL bundle (corrosion.security.bundle");
         });
     }
 
