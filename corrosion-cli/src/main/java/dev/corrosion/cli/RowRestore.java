@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.nio.ByteBuffer;
@@ -74,7 +75,7 @@ final class RowRestore {
                 .filter(name ->
                         columns.stream().noneMatch(column -> column.name().equalsIgnoreCase(name)))
                 .toList();
-        this.query = Statement.of("SELECT " + TableShape.names(columns) + " FROM " + TableShape.quote(this.table.name())
+        this.query = Statement.of("SELECT " + TableShape.names(columns) + " FROM " + SqlNames.quote(this.table.name())
                 + (condition == null ? "" : " WHERE (" + strict(condition) + "\n)"));
     }
 
@@ -93,7 +94,7 @@ final class RowRestore {
             if (token.kind() == SqlToken.Kind.QUOTED
                     && i + 1 < tokens.size()
                     && COMPARISONS.stream().anyMatch(tokens.get(i + 1)::is)) {
-                result.replace(token.start(), token.end(), "`" + token.name().replace("`", "``") + "`");
+                result.replace(token.start(), token.end(), SqlNames.backQuote(token.name()));
             }
         }
         return result.toString();
@@ -164,7 +165,7 @@ final class RowRestore {
         Object[] values = rows.stream().flatMap(row -> key(row).stream()).toArray();
         Map<List<@Nullable Object>, Row> present = new HashMap<>();
         client.query(Statement.of(
-                        "SELECT " + TableShape.names(columns) + " FROM " + TableShape.quote(table.name()) + " WHERE ("
+                        "SELECT " + TableShape.names(columns) + " FROM " + SqlNames.quote(table.name()) + " WHERE ("
                                 + TableShape.names(keys) + ") IN (VALUES "
                                 + String.join(", ", Collections.nCopies(rows.size(), tuple)) + ")",
                         values))

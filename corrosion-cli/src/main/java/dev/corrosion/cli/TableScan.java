@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.cli.TableShape.Column;
+import dev.corrosion.sql.SqlNames;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -61,7 +62,7 @@ final class TableScan {
     }
 
     private Statement next(long limit) {
-        String select = "SELECT " + TableShape.names(table.all()) + " FROM " + TableShape.quote(table.name());
+        String select = "SELECT " + TableShape.names(table.all()) + " FROM " + SqlNames.quote(table.name());
         List<Column> key = table.key();
         String order = key.isEmpty() ? "" : " ORDER BY " + TableShape.names(key) + " LIMIT " + limit;
         Row after = last;

@@ -1,5 +1,7 @@
 package dev.corrosion.cli;
 
+import static dev.corrosion.sql.SqlNames.quote;
+
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
@@ -127,9 +129,5 @@ record TableShape(String name, List<Column> all) {
     /** Returns the names for SQL. */
     static String names(List<Column> columns) {
         return columns.stream().map(column -> quote(column.name())).collect(Collectors.joining(", "));
-    }
-
-    static String quote(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
 import dev.corrosion.cli.TestAgent.Result;
+import dev.corrosion.sql.SqlNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -101,7 +102,7 @@ class RoundTripTests {
                 .collect(Collectors.joining());
         try (TestAgent agent = new TestAgent(directory, schema)) {
             for (int table = 0; table < TABLES; table++) {
-                String quoted = TableShape.quote(name(table));
+                String quoted = SqlNames.quote(name(table));
                 for (int row = 0; table > 0 && row < ROWS; row++) {
                     @Nullable Object[] values = new Object[width(table)];
                     for (int i = 0; i < values.length; i++) {
@@ -145,7 +146,7 @@ class RoundTripTests {
 
     private static String declare(int table, Random random) {
         List<String> names =
-                new ArrayList<>(NAMES.stream().map(TableShape::quote).toList());
+                new ArrayList<>(NAMES.stream().map(SqlNames::quote).toList());
         Collections.shuffle(names, random);
         List<String> columns = new ArrayList<>();
         for (int i = 0; i < width(table); i++) {
@@ -157,7 +158,7 @@ class RoundTripTests {
                     random.nextInt(columns.size() + 1),
                     "g AS (typeof(" + names.get(0) + "))" + (random.nextBoolean() ? " STORED" : ""));
         }
-        return "CREATE TABLE " + TableShape.quote(name(table)) + " (" + String.join(", ", columns) + ", PRIMARY KEY ("
+        return "CREATE TABLE " + SqlNames.quote(name(table)) + " (" + String.join(", ", columns) + ", PRIMARY KEY ("
                 + String.join(", ", names.subList(0, keys(table))) + ")) WITHOUT ROWID;\n";
     }
 

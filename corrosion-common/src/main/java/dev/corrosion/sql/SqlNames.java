@@ -2,7 +2,7 @@ package dev.corrosion.sql;
 
 import org.jspecify.annotations.Nullable;
 
-/** Quotes and compares names in SQL. */
+/** Quotes names and texts in SQL, and compares names. */
 public final class SqlNames {
 
     private SqlNames() {}
@@ -10,6 +10,21 @@ public final class SqlNames {
     /** Returns the name in double quotes, so that it can contain any character. */
     public static String quote(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    /** Returns the name in back quotes. SQLite takes an unknown name in double quotes for a text, but refuses this. */
+    public static String backQuote(String name) {
+        return '`' + name.replace("`", "``") + '`';
+    }
+
+    /** Returns the text as a string literal. */
+    public static String literal(String text) {
+        return '\'' + text.replace("'", "''") + '\'';
+    }
+
+    /** Returns the text of a string literal. */
+    public static String textOf(String literal) {
+        return literal.substring(1, literal.length() - 1).replace("''", "'");
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.corrosion.console;
 
 import dev.corrosion.http.ApiException;
+import dev.corrosion.sql.SqlNames;
 import java.util.List;
 
 /** Condition that a person has put together from a column, a comparison and a value. */
@@ -21,7 +22,7 @@ final class RowFilter {
         if (!columns.contains(column)) {
             throw ApiException.badRequest("the table has no column " + column);
         }
-        String name = RowQuery.name(column);
+        String name = SqlNames.quote(column);
         return switch (comparison) {
             case "contains" -> "instr(lower(" + name + "), lower(" + literal(value) + ")) > 0";
             case "equal" -> name + " = " + literal(value);
@@ -39,6 +40,6 @@ final class RowFilter {
         if (value.indexOf('\0') >= 0) {
             throw ApiException.badRequest("the value must not contain the character NUL");
         }
-        return "'" + value.replace("'", "''") + "'";
+        return SqlNames.literal(value);
     }
 }

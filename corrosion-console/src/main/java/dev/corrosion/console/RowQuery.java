@@ -1,5 +1,6 @@
 package dev.corrosion.console;
 
+import dev.corrosion.sql.SqlNames;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -15,7 +16,7 @@ record RowQuery(String table, List<String> key, String condition) {
 
     /** Returns the query as a person would write it. */
     String text() {
-        return "SELECT * FROM " + name(table) + (condition.isEmpty() ? "" : " WHERE " + condition) + " ORDER BY "
+        return "SELECT * FROM " + SqlNames.quote(table) + (condition.isEmpty() ? "" : " WHERE " + condition) + " ORDER BY "
                 + keys();
     }
 
@@ -23,16 +24,11 @@ record RowQuery(String table, List<String> key, String condition) {
     String page(List<@Nullable Object> after) {
         String rest = "(" + keys() + ") > (" + String.join(", ", Collections.nCopies(key.size(), "?")) + ")";
         String all = after.isEmpty() ? condition : condition.isEmpty() ? rest : "(" + condition + ") AND " + rest;
-        return "SELECT * FROM " + name(table) + (all.isEmpty() ? "" : " WHERE " + all) + " ORDER BY " + keys()
+        return "SELECT * FROM " + SqlNames.quote(table) + (all.isEmpty() ? "" : " WHERE " + all) + " ORDER BY " + keys()
                 + " LIMIT " + (Page.SIZE + 1);
     }
 
     private String keys() {
-        return key.stream().map(RowQuery::name).collect(Collectors.joining(", "));
-    }
-
-    /** Returns a name in quotation marks. */
-    static String name(String text) {
-        return '"' + text.replace("\"", "\"\"") + '"';
+        return key.stream().map(SqlNames::quote).collect(Collectors.joining(", "));
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
@@ -15,7 +16,7 @@ final class Backfill {
     private Backfill() {}
 
     static void run(Connection connection, ReplicatedTable table, LocalWrites local, long self) throws SQLException {
-        String from = " FROM " + Sql.name(table.name());
+        String from = " FROM " + SqlNames.quote(table.name());
         try (Statement statement = connection.createStatement()) {
             if (!exists(statement, "SELECT 1" + from)) {
                 return;
@@ -25,21 +26,21 @@ final class Backfill {
                         "the table " + table.name() + " has rows: begin a recording before it is made replicated");
             }
             for (String column : table.nullableKey()) {
-                if (exists(statement, "SELECT 1" + from + " WHERE " + Sql.name(column) + " IS NULL")) {
+                if (exists(statement, "SELECT 1" + from + " WHERE " + SqlNames.quote(column) + " IS NULL")) {
                     throw new UnfitRowsException("the table " + table.name() + " cannot be replicated: it has rows"
                             + " whose key column " + column + " is NULL; give them a key or delete them");
                 }
             }
             for (String column : table.key()) {
                 if (table.untyped().contains(column)
-                        && exists(statement, "SELECT 1" + from + " WHERE " + Triggers.equalKey(Sql.name(column)))) {
+                        && exists(statement, "SELECT 1" + from + " WHERE " + Triggers.equalKey(SqlNames.quote(column)))) {
                     throw new UnfitRowsException("the table " + table.name() + " cannot be replicated: "
                             + Triggers.equalKeyMessage(table.name(), column));
                 }
             }
             requireText(statement, table, from);
             String bytes = Stream.concat(table.key().stream(), table.columns().stream())
-                    .map(column -> "coalesce(octet_length(" + Sql.name(column) + "), 0)")
+                    .map(column -> "coalesce(octet_length(" + SqlNames.quote(column) + "), 0)")
                     .collect(Collectors.joining(" + "));
             if (exists(statement, "SELECT 1" + from + " WHERE " + bytes + " > " + Database.MAX_VALUE_BYTES)) {
                 throw new UnfitRowsException("the table " + table.name()

@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -35,7 +36,7 @@ final class ChangesView {
         String wanted = sql(tables);
         try (Statement statement = connection.createStatement()) {
             try (ResultSet row = statement.executeQuery("SELECT 1 FROM sqlite_schema WHERE type = 'view' AND name = "
-                    + Sql.text(NAME) + " AND sql = " + Sql.text(wanted))) {
+                    + SqlNames.literal(NAME) + " AND sql = " + SqlNames.literal(wanted))) {
                 if (row.next()) {
                     return;
                 }
@@ -62,20 +63,20 @@ final class ChangesView {
         ReplicatedTable table = clock.table();
         String value = IntStream.range(0, table.columns().size())
                 .mapToObj(i -> " WHEN " + table.columnIds().get(i) + " THEN t."
-                        + Sql.name(table.columns().get(i)))
+                        + SqlNames.quote(table.columns().get(i)))
                 .collect(Collectors.joining());
-        return "SELECT " + Sql.text(table.name()) + ", " + key(clock) + ", n.name, "
+        return "SELECT " + SqlNames.literal(table.name()) + ", " + key(clock) + ", n.name, "
                 + (value.isEmpty() ? "NULL" : "CASE n.id" + value + " END")
                 + ", coalesce(c.cv, r.cv), coalesce(c.version, r.version), " + site("coalesce(c.actor, r.actor)")
                 + ", r.cl, coalesce(c.seq, r.seq + n.id), CAST(coalesce(c.ts, r.ts) AS TEXT) FROM " + clock.rows()
                 + " r JOIN __corrosion_column n ON n.tbl = " + table.id() + " AND n.name IS NOT NULL LEFT JOIN "
                 + clock.cells() + " c ON " + clock.sameKeys("c.", "r.") + " AND c.col = n.id LEFT JOIN "
-                + Sql.name(table.name()) + " t ON " + clock.sameKey("r.", "t.")
+                + SqlNames.quote(table.name()) + " t ON " + clock.sameKey("r.", "t.")
                 + " WHERE c.col IS NOT NULL OR r.n > n.id";
     }
 
     private static String sentinels(ClockTables clock) {
-        return "SELECT " + Sql.text(clock.table().name()) + ", " + key(clock) + ", " + Sql.text(Change.SENTINEL)
+        return "SELECT " + SqlNames.literal(clock.table().name()) + ", " + key(clock) + ", " + SqlNames.literal(Change.SENTINEL)
                 + ", NULL, r.cl, coalesce(c.version, r.version), " + site("coalesce(c.actor, r.actor)")
                 + ", r.cl, coalesce(c.seq, r.seq - (r.n > 0)), CAST(coalesce(c.ts, r.ts) AS TEXT) FROM " + clock.rows()
                 + " r LEFT JOIN " + clock.cells() + " c ON " + clock.sameKeys("c.", "r.") + " AND c.col = "

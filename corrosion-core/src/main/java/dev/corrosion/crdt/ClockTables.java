@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -132,7 +133,7 @@ final class ClockTables {
     String sameKey(String prefix, String userPrefix) {
         return IntStream.range(0, table.key().size())
                 .mapToObj(i -> prefix + key(i) + " = " + userPrefix
-                        + Sql.name(table.key().get(i)))
+                        + SqlNames.quote(table.key().get(i)))
                 .collect(Collectors.joining(" AND "));
     }
 

@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -15,7 +16,7 @@ public record RecordCount(long rows, long tombstones) {
 
     public static RecordCount read(Connection connection, ReplicatedTable table) throws SQLException {
         return new RecordCount(
-                count(connection, "SELECT count(*) FROM " + Sql.name(table.name())), tombstones(connection, table));
+                count(connection, "SELECT count(*) FROM " + SqlNames.quote(table.name())), tombstones(connection, table));
     }
 
     /** Counts the tombstones only. */

@@ -1,6 +1,6 @@
 package dev.corrosion.crdt;
 
-import static dev.corrosion.crdt.Sql.name;
+import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.TableReader.Column;
@@ -179,7 +179,7 @@ final class ReplicatedTables {
         ReplicatedTable gone = require(table);
         try (Statement statement = connection.createStatement()) {
             for (String trigger : presentTriggers(connection, gone).keySet()) {
-                statement.execute("DROP TRIGGER " + name(trigger));
+                statement.execute("DROP TRIGGER " + quote(trigger));
             }
             statement.execute("DELETE FROM __corrosion_column WHERE tbl = " + gone.id());
             statement.execute("DELETE FROM __corrosion_table WHERE id = " + gone.id());
@@ -243,7 +243,7 @@ final class ReplicatedTables {
         }
         try (Statement statement = connection.createStatement()) {
             for (String trigger : present.keySet()) {
-                statement.execute("DROP TRIGGER " + name(trigger));
+                statement.execute("DROP TRIGGER " + quote(trigger));
             }
             for (String sql : wanted.values()) {
                 statement.execute(sql);

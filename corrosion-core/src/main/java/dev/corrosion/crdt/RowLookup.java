@@ -1,6 +1,7 @@
 package dev.corrosion.crdt;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
@@ -143,9 +144,9 @@ public final class RowLookup implements AutoCloseable {
             return;
         }
         String isKey =
-                table.key().stream().map(column -> Sql.name(column) + " = ?").collect(Collectors.joining(" AND "));
+                table.key().stream().map(column -> SqlNames.quote(column) + " = ?").collect(Collectors.joining(" AND "));
         try (ResultSet row = query(
-                "SELECT " + Sql.names(table.columns()) + " FROM " + Sql.name(table.name()) + " WHERE " + isKey, key)) {
+                "SELECT " + Sql.names(table.columns()) + " FROM " + SqlNames.quote(table.name()) + " WHERE " + isKey, key)) {
             if (row.next()) {
                 for (int i = 0; i < table.columns().size(); i++) {
                     if (written.contains(table.columnIds().get(i))) {

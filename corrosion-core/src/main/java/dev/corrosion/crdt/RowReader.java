@@ -2,6 +2,7 @@ package dev.corrosion.crdt;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.Horizon;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -122,28 +123,28 @@ public final class RowReader {
         String clockKeys = IntStream.range(0, keys)
                 .mapToObj(i -> "r." + ClockTables.key(i))
                 .collect(Collectors.joining(", "));
-        String userKeys = Sql.list(table.key(), column -> "t." + Sql.name(column));
+        String userKeys = Sql.list(table.key(), column -> "t." + SqlNames.quote(column));
         String same = IntStream.range(0, keys)
                 .mapToObj(i -> "r." + ClockTables.key(i) + " = t."
-                        + Sql.name(table.key().get(i)))
+                        + SqlNames.quote(table.key().get(i)))
                 .collect(Collectors.joining(" AND "));
         String sameCell = IntStream.range(0, keys)
                 .mapToObj(i -> "c." + ClockTables.key(i) + " = r." + ClockTables.key(i))
                 .collect(Collectors.joining(" AND "));
         String values = table.columns().stream()
-                .map(column -> ", t." + Sql.name(column))
+                .map(column -> ", t." + SqlNames.quote(column))
                 .collect(Collectors.joining());
-        String user = Sql.name(table.name());
+        String user = SqlNames.quote(table.name());
         String sql = "SELECT " + clockKeys + ", r.cl, r.n, r.cv, r.actor, r.version, r.seq, hex(r.ts), "
                 + "(SELECT group_concat(printf('%d %d %d %d %d %s', c.col, c.cv, c.actor, c.version, c.seq, hex(c.ts)))"
                 + " FROM " + ClockTables.cells(table.id()) + " c WHERE " + sameCell + "), t."
-                + Sql.name(table.key().get(0)) + " IS NOT NULL" + values + " FROM " + ClockTables.rows(table.id())
+                + SqlNames.quote(table.key().get(0)) + " IS NOT NULL" + values + " FROM " + ClockTables.rows(table.id())
                 + " r LEFT JOIN " + user + " t ON " + same + " WHERE 1" + where(bounds, clockKeys)
                 + " UNION ALL SELECT " + userKeys + ", 0, 0, NULL, NULL, NULL, NULL, NULL, NULL, 1" + values + " FROM "
                 + user + " t WHERE NOT EXISTS (SELECT 1 FROM " + ClockTables.rows(table.id()) + " r WHERE " + same
                 + ") AND "
                 + table.key().stream()
-                        .map(column -> "t." + Sql.name(column) + " IS NOT NULL")
+                        .map(column -> "t." + SqlNames.quote(column) + " IS NOT NULL")
                         .collect(Collectors.joining(" AND "))
                 + where(bounds, userKeys) + " ORDER BY "
                 + IntStream.rangeClosed(1, keys).mapToObj(Integer::toString).collect(Collectors.joining(", "));

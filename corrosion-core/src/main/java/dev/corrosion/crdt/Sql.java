@@ -11,22 +11,12 @@ final class Sql {
 
     private Sql() {}
 
-    /** Returns a quoted name. */
-    static String name(String name) {
-        return SqlNames.quote(name);
-    }
-
-    /** Returns a text literal. */
-    static String text(String text) {
-        return "'" + text.replace("'", "''") + "'";
-    }
-
     static String list(List<String> parts, Function<String, String> each) {
         return parts.stream().map(each).collect(Collectors.joining(", "));
     }
 
     static String names(List<String> names) {
-        return list(names, Sql::name);
+        return list(names, SqlNames::quote);
     }
 
     static String placeholders(int count) {
@@ -35,6 +25,6 @@ final class Sql {
 
     /** Returns {@code "a" = ? AND "b" = ?}. */
     static String equalTo(List<String> names) {
-        return names.stream().map(name -> name(name) + " = ?").collect(Collectors.joining(" AND "));
+        return names.stream().map(name -> SqlNames.quote(name) + " = ?").collect(Collectors.joining(" AND "));
     }
 }

@@ -1,6 +1,7 @@
 package dev.corrosion.crdt;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.PreparedStatement;
@@ -30,9 +31,9 @@ final class TableChanges {
         this.table = table;
         this.clock = new ClockTables(table);
         this.keyParts = table.key().size();
-        String join = " LEFT JOIN " + Sql.name(table.name()) + " t ON ";
+        String join = " LEFT JOIN " + SqlNames.quote(table.name()) + " t ON ";
         String columns = table.columns().stream()
-                .map(column -> ", t." + Sql.name(column))
+                .map(column -> ", t." + SqlNames.quote(column))
                 .collect(Collectors.joining());
         this.selectRows = "SELECT " + clock.keys("r.") + ", r.cl, r.n, r.cv, r.seq, r.ts, (SELECT group_concat(c.col)"
                 + " FROM " + clock.cells() + " c WHERE " + clock.sameKeys("c.", "r.") + ")" + columns + " FROM "
@@ -40,7 +41,7 @@ final class TableChanges {
                 + " WHERE r.actor = ? AND r.version = ? AND r.seq >= ? ORDER BY r.seq";
         String value = IntStream.range(0, table.columns().size())
                 .mapToObj(i -> " WHEN " + table.columnIds().get(i) + " THEN t."
-                        + Sql.name(table.columns().get(i)))
+                        + SqlNames.quote(table.columns().get(i)))
                 .collect(Collectors.joining("", "CASE c.col", " END"));
         this.selectCells = "SELECT " + clock.keys("c.") + ", c.col, c.cv, c.seq, c.ts, (SELECT r.cl FROM "
                 + clock.rows()

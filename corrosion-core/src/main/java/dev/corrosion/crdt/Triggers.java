@@ -1,8 +1,9 @@
 package dev.corrosion.crdt;
 
-import static dev.corrosion.crdt.Sql.name;
-import static dev.corrosion.crdt.Sql.text;
+import static dev.corrosion.sql.SqlNames.literal;
+import static dev.corrosion.sql.SqlNames.quote;
 
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqliteMessages;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -103,7 +104,7 @@ final class Triggers {
             add(
                     all,
                     "update_" + id,
-                    "AFTER UPDATE OF " + name(column),
+                    "AFTER UPDATE OF " + quote(column),
                     "(" + changed(column) + ") AND NOT (" + moved() + ") AND " + recording(table, List.of(column), id),
                     onUpdate(i));
         }
@@ -115,14 +116,14 @@ final class Triggers {
     }
 
     private String afterKeyUpdate() {
-        return table.keyIsRowid() ? "AFTER UPDATE" : "AFTER UPDATE OF " + Sql.list(table.key(), Sql::name);
+        return table.keyIsRowid() ? "AFTER UPDATE" : "AFTER UPDATE OF " + Sql.list(table.key(), SqlNames::quote);
     }
 
     private void add(Map<String, String> all, String event, String when, String condition, String body) {
         String trigger = InternalTables.PREFIX + event + "_" + table.name();
         all.put(
                 trigger,
-                "CREATE TRIGGER " + name(trigger) + " " + when + " ON " + name(table.name()) + " WHEN " + condition
+                "CREATE TRIGGER " + quote(trigger) + " " + when + " ON " + quote(table.name()) + " WHEN " + condition
                         + " BEGIN " + body + "END");
     }
 
@@ -165,7 +166,7 @@ final class Triggers {
     private String onUpdate() {
         String cells = IntStream.range(0, table.columns().size())
                 .mapToObj(i -> {
-                    String column = name(table.columns().get(i));
+                    String column = quote(table.columns().get(i));
                     return "(" + table.columnIds().get(i) + ", +NEW." + column + ", +OLD." + column + ")";
                 })
                 .collect(Collectors.joining(", "));
@@ -252,17 +253,17 @@ final class Triggers {
         String nulls = table.nullableKey().stream()
                 .map(column -> refuse(
                         SqliteMessages.nullKey(column, table.name()),
-                        "NEW." + name(column) + " IS NULL"))
+                        "NEW." + quote(column) + " IS NULL"))
                 .collect(Collectors.joining());
         return nulls
                 + table.key().stream()
                         .filter(table.untyped()::contains)
-                        .map(column -> refuse(equalKeyMessage(table.name(), column), equalKey("NEW." + name(column))))
+                        .map(column -> refuse(equalKeyMessage(table.name(), column), equalKey("NEW." + quote(column))))
                         .collect(Collectors.joining());
     }
 
     private static String refuse(String message, String condition) {
-        return "SELECT RAISE(ABORT, " + text(message) + ") WHERE " + condition + "; ";
+        return "SELECT RAISE(ABORT, " + literal(message) + ") WHERE " + condition + "; ";
     }
 
     /**
@@ -279,7 +280,7 @@ final class Triggers {
     }
 
     private String key(String version) {
-        return Sql.list(table.key(), column -> version + "." + name(column));
+        return Sql.list(table.key(), column -> version + "." + quote(column));
     }
 
     private String seq(int count) {
@@ -292,8 +293,8 @@ final class Triggers {
 
     /** L17. In a column with a type, equal values are identical, so only other columns need more than IS NOT. */
     private String changed(String column) {
-        String now = "NEW." + name(column);
-        String before = "OLD." + name(column);
+        String now = "NEW." + quote(column);
+        String before = "OLD." + quote(column);
         return table.untyped().contains(column) ? differ(now, before) : now + " COLLATE BINARY IS NOT " + before;
     }
 

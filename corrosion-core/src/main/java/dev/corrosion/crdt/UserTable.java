@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.PreparedStatements;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +23,7 @@ final class UserTable {
     UserTable(PreparedStatements statements, ReplicatedTable table) {
         this.table = table;
         this.clock = new ClockTables(table);
-        String where = Sql.name(table.name()) + " WHERE " + Sql.equalTo(table.key());
+        String where = SqlNames.quote(table.name()) + " WHERE " + Sql.equalTo(table.key());
         String columns = table.columns().isEmpty() ? "1" : Sql.names(table.columns());
         this.select = "SELECT " + columns + " FROM " + where;
         this.delete = "DELETE FROM " + where;
@@ -80,10 +81,10 @@ final class UserTable {
     private String makeUpsert(List<String> columns) {
         // The alias keeps a table named "excluded" from hiding the row of that name.
         StringBuilder sql = new StringBuilder("INSERT INTO ")
-                .append(Sql.name(table.name()))
+                .append(SqlNames.quote(table.name()))
                 .append(" AS present (")
                 .append(Sql.names(table.key()));
-        columns.forEach(column -> sql.append(", ").append(Sql.name(column)));
+        columns.forEach(column -> sql.append(", ").append(SqlNames.quote(column)));
         sql.append(") VALUES (")
                 .append(Sql.placeholders(table.key().size() + columns.size()))
                 .append(") ON CONFLICT DO ");
@@ -91,7 +92,7 @@ final class UserTable {
             return sql.append("NOTHING").toString();
         }
         return sql.append("UPDATE SET ")
-                .append(Sql.list(columns, column -> Sql.name(column) + " = excluded." + Sql.name(column)))
+                .append(Sql.list(columns, column -> SqlNames.quote(column) + " = excluded." + SqlNames.quote(column)))
                 .toString();
     }
 }

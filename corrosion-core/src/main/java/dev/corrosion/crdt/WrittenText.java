@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.UnicodeText;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,7 @@ final class WrittenText {
      */
     static String sql(String prefix, List<String> columns) {
         List<String> values =
-                columns.stream().map(column -> prefix + Sql.name(column)).toList();
+                columns.stream().map(column -> prefix + SqlNames.quote(column)).toList();
         String separator = "char(" + (int) SEPARATOR + ")";
         if (values.size() == 1) {
             return text(values.get(0));

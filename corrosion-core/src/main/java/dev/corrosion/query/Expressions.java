@@ -65,10 +65,7 @@ final class Expressions {
 
     static String unquote(String name) {
         SqlToken token = SqlTokenizer.tokenize(name).get(0);
-        if (token.kind() == Kind.LITERAL) {
-            return name.substring(1, name.length() - 1).replace("''", "'");
-        }
-        return token.name();
+        return token.kind() == Kind.LITERAL ? SqlNames.textOf(name) : token.name();
     }
 
     static String functionName(Function_callContext call) {

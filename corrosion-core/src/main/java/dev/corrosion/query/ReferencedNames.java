@@ -1,5 +1,6 @@
 package dev.corrosion.query;
 
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlToken.Kind;
 import dev.corrosion.sql.SqlTokenizer;
@@ -83,9 +84,7 @@ final class ReferencedNames {
     private static Optional<String> name(SqlToken token) {
         return switch (token.kind()) {
             case WORD, QUOTED -> Optional.of(DatabaseSchema.lower(token.name()));
-            case LITERAL ->
-                Optional.of(DatabaseSchema.lower(
-                        token.text().substring(1, token.text().length() - 1).replace("''", "'")));
+            case LITERAL -> Optional.of(DatabaseSchema.lower(SqlNames.textOf(token.text())));
             case NUMBER, PARAMETER, SEMICOLON, SYMBOL -> Optional.empty();
         };
     }

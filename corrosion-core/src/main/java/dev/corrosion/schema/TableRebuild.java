@@ -7,6 +7,7 @@ import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.schema.PresentSchema.Item;
 import dev.corrosion.schema.TableColumns.Column;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.store.SqlErrors;
@@ -81,8 +82,8 @@ final class TableRebuild {
                 .mapToObj(i -> " AND w.k" + i + " = " + quote(table.name()) + "."
                         + quote(key.get(i).name()))
                 .collect(Collectors.joining());
-        return "iif(EXISTS (SELECT 1 FROM " + WRITTEN + " w WHERE w.cid = '"
-                + column.name().replace("'", "''") + "'" + isKey + "), " + quote(column.name()) + ", "
+        return "iif(EXISTS (SELECT 1 FROM " + WRITTEN + " w WHERE w.cid = "
+                + SqlNames.literal(column.name()) + isKey + "), " + quote(column.name()) + ", "
                 + defaultLiteral(table, column) + ")";
     }
 

@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.sql.SqlNames;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +68,7 @@ final class TemporaryFiles {
     }
 
     static void set(Statement statement, String directory) throws SQLException {
-        statement.execute("PRAGMA temp_store_directory = '" + directory.replace("'", "''") + "'");
+        statement.execute("PRAGMA temp_store_directory = " + SqlNames.literal(directory));
     }
 
     /** Returns the directories that SQLite tries, in this order. */

@@ -1,5 +1,8 @@
 package dev.corrosion.store;
 
+import static dev.corrosion.sql.SqlNames.literal;
+import static dev.corrosion.sql.SqlNames.quote;
+
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.FileMode;
 import java.io.IOException;
@@ -128,10 +131,10 @@ final class Utf16Conversion {
     }
 
     private void copy(String table) throws SQLException {
-        String name = quoted(table);
+        String name = quote(table);
         List<String> columns = new ArrayList<>();
         for (String column : list("SELECT name FROM pragma_table_xinfo(" + literal(table) + ") WHERE hidden = 0")) {
-            columns.add(quoted(column));
+            columns.add(quote(column));
         }
         boolean hasRowid = list("SELECT name FROM pragma_table_list(" + literal(table)
                         + ") WHERE schema = 'main' AND wr = 0")
@@ -190,13 +193,5 @@ final class Utf16Conversion {
         try (Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
-    }
-
-    private static String quoted(String name) {
-        return "\"" + name.replace("\"", "\"\"") + "\"";
-    }
-
-    private static String literal(String text) {
-        return "'" + text.replace("'", "''") + "'";
     }
 }

@@ -2,6 +2,7 @@ package dev.corrosion.crdt;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.Ledger;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.Database;
 import java.nio.file.Path;
@@ -210,7 +211,7 @@ final class ConformanceSite implements AutoCloseable {
     static List<String> rows(Connection connection, String table, List<String> names) throws SQLException {
         List<String> rows = new ArrayList<>();
         try (Statement statement = connection.createStatement();
-                ResultSet all = statement.executeQuery("SELECT " + Sql.names(names) + " FROM " + Sql.name(table))) {
+                ResultSet all = statement.executeQuery("SELECT " + Sql.names(names) + " FROM " + SqlNames.quote(table))) {
             while (all.next()) {
                 List<@Nullable Object> row = new ArrayList<>();
                 for (int i = 1; i <= names.size(); i++) {

@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.SqlNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,10 +65,10 @@ sealed interface ModelOp {
         if (op instanceof Insert insert) {
             sql = insertSql(insert, tables.apply(insert.table()), parameters);
         } else if (op instanceof Update update) {
-            sql = "UPDATE " + Sql.name(update.table()) + " SET " + set(update.set(), parameters)
+            sql = "UPDATE " + SqlNames.quote(update.table()) + " SET " + set(update.set(), parameters)
                     + where(update.where(), tables.apply(update.table()), parameters);
         } else if (op instanceof Delete delete) {
-            sql = "DELETE FROM " + Sql.name(delete.table())
+            sql = "DELETE FROM " + SqlNames.quote(delete.table())
                     + where(delete.where(), tables.apply(delete.table()), parameters);
         } else if (op instanceof Move move) {
             sql = moveSql(move, tables.apply(move.table()), parameters);
@@ -78,10 +79,10 @@ sealed interface ModelOp {
     }
 
     private static String moveSql(Move move, ModelTable table, List<@Nullable Object> parameters) {
-        String keys = Sql.list(table.keyNames(), column -> Sql.name(column) + " = ?");
+        String keys = Sql.list(table.keyNames(), column -> SqlNames.quote(column) + " = ?");
         parameters.addAll(move.to().values());
         String set = move.set().of().isEmpty() ? "" : ", " + set(move.set(), parameters);
-        return "UPDATE " + (move.replace() ? "OR REPLACE " : "") + Sql.name(move.table()) + " SET " + keys + set
+        return "UPDATE " + (move.replace() ? "OR REPLACE " : "") + SqlNames.quote(move.table()) + " SET " + keys + set
                 + where(new Where(move.from(), null, null), table, parameters);
     }
 
@@ -100,7 +101,7 @@ sealed interface ModelOp {
                     case REPLACE -> "INSERT OR REPLACE";
                     case ABORT, UPSERT -> "INSERT";
                 };
-        String sql = verb + " INTO " + Sql.name(table.name()) + " (" + Sql.names(columns) + ") VALUES "
+        String sql = verb + " INTO " + SqlNames.quote(table.name()) + " (" + Sql.names(columns) + ") VALUES "
                 + String.join(", ", rows);
         return insert.onConflict() == OnConflict.UPSERT
                 ? sql + " ON CONFLICT (" + Sql.names(table.keyNames()) + ") DO "
@@ -112,7 +113,7 @@ sealed interface ModelOp {
 
     private static String set(Values values, List<@Nullable Object> parameters) {
         parameters.addAll(values.of().values());
-        return Sql.list(List.copyOf(values.of().keySet()), column -> Sql.name(column) + " = ?");
+        return Sql.list(List.copyOf(values.of().keySet()), column -> SqlNames.quote(column) + " = ?");
     }
 
     private static String where(Where where, ModelTable table, List<@Nullable Object> parameters) {
@@ -124,6 +125,6 @@ sealed interface ModelOp {
             return "";
         }
         parameters.add(where.value());
-        return " WHERE " + Sql.name(where.column()) + " IS ?";
+        return " WHERE " + SqlNames.quote(where.column()) + " IS ?";
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.SqlNames;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -94,7 +95,7 @@ record ModelTable(
         }
 
         String sql() {
-            String declared = Sql.name(name) + " " + type.sql;
+            String declared = SqlNames.quote(name) + " " + type.sql;
             if (notNull) {
                 declared += " NOT NULL";
             }
@@ -102,13 +103,13 @@ record ModelTable(
                 declared += " DEFAULT " + literal(defaultValue);
             }
             if (checked) {
-                declared += " CHECK (" + Sql.name(name) + " IS NOT '" + REJECTED + "')";
+                declared += " CHECK (" + SqlNames.quote(name) + " IS NOT '" + REJECTED + "')";
             }
             return declared;
         }
 
         private static String literal(Object value) {
-            return value instanceof String text ? Sql.text(text) : value.toString();
+            return value instanceof String text ? SqlNames.literal(text) : value.toString();
         }
     }
 
@@ -120,11 +121,11 @@ record ModelTable(
         declared.addAll(columns);
         String sql = declared.stream().map(Column::sql).collect(Collectors.joining(", "));
         if (generated) {
-            sql += ", gen AS (typeof(" + Sql.name(columns.get(0).name()) + ")) "
+            sql += ", gen AS (typeof(" + SqlNames.quote(columns.get(0).name()) + ")) "
                     + (withoutRowid ? "VIRTUAL" : "STORED");
         }
-        String primary = key.stream().map(column -> Sql.name(column.name())).collect(Collectors.joining(", "));
-        return "CREATE TABLE " + Sql.name(name) + " (" + sql + ", PRIMARY KEY (" + primary + "))"
+        String primary = key.stream().map(column -> SqlNames.quote(column.name())).collect(Collectors.joining(", "));
+        return "CREATE TABLE " + SqlNames.quote(name) + " (" + sql + ", PRIMARY KEY (" + primary + "))"
                 + (withoutRowid ? " WITHOUT ROWID" : "");
     }
 

@@ -1,6 +1,7 @@
 package dev.corrosion.crdt;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.Database;
 import java.nio.file.Path;
@@ -86,7 +87,7 @@ class ModelledSite implements AutoCloseable {
     final void addColumn(String table) {
         ModelTable.Column added = model.state(table).table.later().get(0);
         database.write(c -> {
-                    run(c, "ALTER TABLE " + Sql.name(table) + " ADD COLUMN " + added.sql());
+                    run(c, "ALTER TABLE " + SqlNames.quote(table) + " ADD COLUMN " + added.sql());
                     replica.refresh(c, table);
                     return true;
                 })

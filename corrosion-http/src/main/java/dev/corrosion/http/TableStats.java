@@ -78,9 +78,8 @@ final class TableStats implements Endpoint {
         long total = 0;
         for (String table : tables) {
             if (replicated.stream().anyMatch(name -> SqlNames.same(name, table))) {
-                String name = '"' + table.replace("\"", "\"\"") + '"';
                 total += corrosion
-                        .query(Statement.of("SELECT count(*) AS n FROM " + name))
+                        .query(Statement.of("SELECT count(*) AS n FROM " + SqlNames.quote(table)))
                         .get(0)
                         .getLong("n");
             } else {

@@ -3,6 +3,7 @@ package dev.corrosion.test;
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
+import dev.corrosion.sql.SqlNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -88,7 +89,7 @@ final class Convergence {
     }
 
     private static List<Row> rows(TestNode node, String table) {
-        return node.query("SELECT * FROM \"" + table.replace("\"", "\"\"") + "\"");
+        return node.query("SELECT * FROM " + SqlNames.quote(table));
     }
 
     private static List<Row> rowsWith(Map<Row, Integer> counts, int sign) {

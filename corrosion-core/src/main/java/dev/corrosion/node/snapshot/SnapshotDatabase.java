@@ -12,6 +12,7 @@ import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.schema.KeptTables;
 import dev.corrosion.schema.SchemaMigration;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.DatabaseBackup;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -99,7 +100,7 @@ final class SnapshotDatabase implements AutoCloseable {
                 connection); // changes merged into the snapshot may belong to versions that the peer had only in part
         try (Statement statement = connection.createStatement()) {
             for (String table : unreplicated(connection)) {
-                statement.execute("DROP TABLE \"" + table.replace("\"", "\"\"") + "\"");
+                statement.execute("DROP TABLE " + SqlNames.quote(table));
             }
         }
         replica.begin("0");

@@ -1,6 +1,7 @@
 package dev.corrosion.postgres.catalog;
 
 import dev.corrosion.postgres.type.PgException;
+import dev.corrosion.sql.SqlNames;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class Identifiers {
             char c = name.charAt(i);
             plain = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '$';
         }
-        return plain && !KEYWORDS.containsKey(name) ? name : '"' + name.replace("\"", "\"\"") + '"';
+        return plain && !KEYWORDS.containsKey(name) ? name : SqlNames.quote(name);
     }
 
     /**

@@ -7,6 +7,7 @@ import static dev.corrosion.postgres.type.PgType.UUID;
 
 import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.type.PgType;
+import dev.corrosion.sql.SqlNames;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ final class ExpressionEmitter {
 
     private String node(Expr value) {
         if (value instanceof Expr.Column column) {
-            return SqlText.name(column.source()) + '.' + SqlText.name(column.name());
+            return SqlNames.backQuote(column.source()) + '.' + SqlNames.backQuote(column.name());
         } else if (value instanceof Expr.Constant constant) {
             return SqlText.value(constant.value());
         } else if (value instanceof Expr.Parameter parameter) {
@@ -47,7 +48,7 @@ final class ExpressionEmitter {
         } else if (value instanceof Expr.Call call) {
             return call(call.routine(), call.parts());
         } else if (value instanceof Expr.CatalogCall call) {
-            return SqlText.name(call.name()) + list(call.parts());
+            return SqlNames.backQuote(call.name()) + list(call.parts());
         } else if (value instanceof Expr.Comparison comparison) {
             return comparison(comparison.operator(), comparison.left(), comparison.right());
         } else if (value instanceof Expr.Aggregate aggregate) {

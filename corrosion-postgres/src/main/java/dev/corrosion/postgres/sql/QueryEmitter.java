@@ -3,6 +3,7 @@ package dev.corrosion.postgres.sql;
 import static dev.corrosion.postgres.type.PgType.BOOL;
 import static dev.corrosion.postgres.type.PgType.JSONB;
 
+import dev.corrosion.sql.SqlNames;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
@@ -32,7 +33,7 @@ final class QueryEmitter {
         } else if (query instanceof Query.With with) {
             String tables = Lists.join(
                     with.tables(),
-                    table -> SqlText.name(table.name())
+                    table -> SqlNames.backQuote(table.name())
                             + (table.materialized() ? " AS MATERIALIZED " : " AS ")
                             + subquery(table.query()));
             return "WITH " + tables + ' '
@@ -68,11 +69,11 @@ final class QueryEmitter {
             Expr value = fields.get(i).value();
             if (value instanceof Expr.Star star) {
                 String source = star.source();
-                sql.add(source == null ? "*" : SqlText.name(source) + ".*");
+                sql.add(source == null ? "*" : SqlNames.backQuote(source) + ".*");
                 continue;
             }
             String text = sent && value.type() != JSONB ? expressions.anyForm(value) : expressions.equated(value);
-            sql.add(text + " AS " + SqlText.name(named ? fields.get(i).name() : Query.column(i)));
+            sql.add(text + " AS " + SqlNames.backQuote(named ? fields.get(i).name() : Query.column(i)));
         }
         return sql.toString();
     }
@@ -129,17 +130,17 @@ final class QueryEmitter {
     private String from(Query.From from) {
         if (from instanceof Query.Table table) {
             String schema = table.schema();
-            return (schema == null ? "" : SqlText.name(schema) + '.')
-                    + SqlText.name(table.name())
-                    + (table.name().equals(table.source()) ? "" : " AS " + SqlText.name(table.source()));
+            return (schema == null ? "" : SqlNames.backQuote(schema) + '.')
+                    + SqlNames.backQuote(table.name())
+                    + (table.name().equals(table.source()) ? "" : " AS " + SqlNames.backQuote(table.source()));
         } else if (from instanceof Query.Derived derived) {
             String rows = subquery(derived.query());
             // SQLite would calculate a value anew for each of its uses
             boolean random = derived.query().values().stream().anyMatch(value -> value.contains(Routine::isRandom));
             return (random ? "(WITH `the values` AS MATERIALIZED " + rows + " SELECT * FROM `the values`)" : rows)
-                    + " AS " + SqlText.name(derived.source());
+                    + " AS " + SqlNames.backQuote(derived.source());
         } else if (from instanceof Query.Elements elements) {
-            return "json_each(" + expressions.value(elements.array()) + ") AS " + SqlText.name(elements.source());
+            return "json_each(" + expressions.value(elements.array()) + ") AS " + SqlNames.backQuote(elements.source());
         }
         Query.Join join = (Query.Join) from;
         boolean inner = join.side() == Syntax.Side.INNER;
@@ -174,11 +175,11 @@ final class QueryEmitter {
     }
 
     private static String names(List<String> names) {
-        return names.isEmpty() ? "" : '(' + Lists.join(names, SqlText::name) + ')';
+        return names.isEmpty() ? "" : '(' + Lists.join(names, SqlNames::backQuote) + ')';
     }
 
     private String insert(Query.Insert insert) {
-        String sql = "INSERT INTO " + SqlText.name(insert.table());
+        String sql = "INSERT INTO " + SqlNames.backQuote(insert.table());
         Query rows = insert.rows();
         Query.Conflict conflict = insert.conflict();
         if (rows == null) {
@@ -206,14 +207,14 @@ final class QueryEmitter {
                 + Lists.join(
                         assignments,
                         set -> (set.columns().size() == 1
-                                        ? SqlText.name(set.columns().get(0))
+                                        ? SqlNames.backQuote(set.columns().get(0))
                                         : names(set.columns()))
                                 + '='
                                 + expressions.value(set.value()));
     }
 
     private String change(Query.Change change) {
-        String table = SqlText.name(change.table());
+        String table = SqlNames.backQuote(change.table());
         Query.From from = change.from();
         String rows = (from == null ? "" : " FROM " + from(from)) + condition(" WHERE ", change.where());
         return change.assignments().isEmpty()

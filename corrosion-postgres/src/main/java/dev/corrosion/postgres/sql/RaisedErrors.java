@@ -1,6 +1,7 @@
 package dev.corrosion.postgres.sql;
 
 import dev.corrosion.postgres.type.PgException;
+import dev.corrosion.sql.SqlNames;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +20,12 @@ public final class RaisedErrors {
 
     /** Returns an expression that fails. */
     static String raise(String sqlState, String message) {
-        return "json_extract('null'," + SqlText.literal(PREFIX + sqlState + ':' + message) + ')';
+        return "json_extract('null'," + SqlNames.literal(PREFIX + sqlState + ':' + message) + ')';
     }
 
     /** Returns the message with which a function in Java fails. */
     static String message(String sqlState, RuntimeException cause) {
-        return "raised " + SqlText.literal(PREFIX + sqlState + ':' + cause.getMessage());
+        return "raised " + SqlNames.literal(PREFIX + sqlState + ':' + cause.getMessage());
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.catalog.Identifiers;
 import dev.corrosion.postgres.sql.Routine.Arguments;
 import dev.corrosion.postgres.type.PgException;
+import dev.corrosion.sql.SqlNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -152,7 +153,7 @@ final class TextFunctions {
     }
 
     private static String literal(String text) {
-        return (text.contains("\\") ? "E" : "") + SqlText.literal(text.replace("\\", "\\\\"));
+        return (text.contains("\\") ? "E" : "") + SqlNames.literal(text.replace("\\", "\\\\"));
     }
 
     private static String format(Arguments a) {
