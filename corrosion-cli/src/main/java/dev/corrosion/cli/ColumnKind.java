@@ -1,6 +1,6 @@
 package dev.corrosion.cli;
 
-import dev.corrosion.sql.SqlValues;
+import dev.corrosion.sql.Affinity;
 import java.util.Locale;
 
 /** What a column is meant to hold. SQLite's affinity does not tell: it is the same for DECIMAL, DATE and UUID. */
@@ -18,16 +18,16 @@ enum ColumnKind {
 
     static ColumnKind of(String declared) {
         String type = declared.toUpperCase(Locale.ROOT);
-        String affinity = SqlValues.affinity(type, true);
-        if (affinity.equals("TEXT")) {
+        Affinity affinity = Affinity.of(type, true);
+        if (affinity == Affinity.TEXT) {
             return TEXT;
-        } else if (affinity.equals("BLOB")) {
+        } else if (affinity == Affinity.BLOB) {
             return ANY;
         } else if (type.matches(".*(POINT|INTERVAL|RANGE|ARRAY|\\[).*")) {
             return OTHER;
-        } else if (affinity.equals("INTEGER") || type.contains("SERIAL")) {
+        } else if (affinity == Affinity.INTEGER || type.contains("SERIAL")) {
             return INTEGER;
-        } else if (affinity.equals("REAL")) {
+        } else if (affinity == Affinity.REAL) {
             return REAL;
         } else if (type.matches("(NUM|DEC|MONEY).*")) {
             return DECIMAL;

@@ -17,22 +17,6 @@ public final class SqlValues {
 
     private SqlValues() {}
 
-    /** Returns the affinity of a declared type, https://sqlite.org/datatype3.html, section 3.1. */
-    public static String affinity(String declared, boolean strict) {
-        String type = declared.toUpperCase(Locale.ROOT);
-        if (type.contains("INT")) {
-            return "INTEGER";
-        }
-        if (type.contains("CHAR") || type.contains("CLOB") || type.contains("TEXT")) {
-            return "TEXT";
-        }
-        if (type.isEmpty() || type.contains("BLOB") || (strict && type.equals("ANY"))) {
-            return "BLOB";
-        }
-        boolean real = type.contains("REAL") || type.contains("FLOA") || type.contains("DOUB");
-        return real ? "REAL" : "NUMERIC";
-    }
-
     /**
      * Binds a value of any type that {@link dev.corrosion.Statement} supports.
      *

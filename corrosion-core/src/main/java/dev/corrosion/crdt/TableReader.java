@@ -1,7 +1,7 @@
 package dev.corrosion.crdt;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.sql.SqlValues;
+import dev.corrosion.sql.Affinity;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -103,7 +103,7 @@ final class TableReader {
             select.setString(1, table);
             try (ResultSet rows = select.executeQuery()) {
                 while (rows.next()) {
-                    String affinity = SqlValues.affinity(rows.getString(4), rows.getBoolean(5));
+                    String affinity = Affinity.of(rows.getString(4), rows.getBoolean(5)).name();
                     boolean mayBeRowid = rows.getBoolean(6) && rows.getString(4).equalsIgnoreCase("INTEGER");
                     columns.computeIfAbsent(rows.getString(8), name -> new ArrayList<>())
                             .add(new Column(

@@ -1,8 +1,8 @@
 package dev.corrosion.protocol;
 
 import dev.corrosion.crdt.Change;
+import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.SqlValues;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -51,7 +51,7 @@ public record TableShape(String name, List<Column> columns, boolean withoutRowid
         }
 
         public String affinity() {
-            return SqlValues.affinity(type, false);
+            return Affinity.of(type, false).name();
         }
     }
 

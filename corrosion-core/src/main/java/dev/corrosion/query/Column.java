@@ -1,5 +1,7 @@
 package dev.corrosion.query;
 
+import dev.corrosion.sql.Affinity;
+
 /**
  * Column of a table.
  *

@@ -1,5 +1,6 @@
 package dev.corrosion.query;
 
+import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -148,8 +149,7 @@ final class DatabaseSchema {
                 while (rows.next()) {
                     String type = Objects.requireNonNullElse(rows.getString(2), "");
                     int hidden = rows.getInt(4);
-                    Affinity affinity =
-                            kind.strict() && type.equalsIgnoreCase("ANY") ? Affinity.BLOB : Affinity.of(type);
+                    Affinity affinity = Affinity.of(type, kind.strict());
                     columns.add(new Column(rows.getString(1), affinity, hidden == 1, hidden >= 2));
                     if (rows.getInt(3) > 0) {
                         parts.add(new KeyPart(rows.getInt(3), rows.getString(1)));

@@ -1,5 +1,6 @@
 package dev.corrosion.query;
 
+import dev.corrosion.sql.Affinity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

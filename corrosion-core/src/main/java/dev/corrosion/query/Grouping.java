@@ -7,6 +7,7 @@ import dev.corrosion.query.grammar.SQLiteParser.Ordering_termContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_literalContext;
 import dev.corrosion.query.grammar.SQLiteParser.Result_columnContext;
+import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlToken.Kind;

@@ -4,9 +4,9 @@ import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.Change;
 import dev.corrosion.schema.TableColumns.Column;
+import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
-import dev.corrosion.sql.SqlValues;
 import dev.corrosion.sql.UnicodeText;
 import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
@@ -171,9 +171,9 @@ final class ReplicationRules {
         if (checks(table.statement().tokens()).stream().anyMatch(check -> TableBody.mentions(check, column.name()))) {
             return "add a DEFAULT that passes its CHECK";
         }
-        return switch (SqlValues.affinity(column.type(), false)) {
-            case "TEXT" -> "write NOT NULL DEFAULT ''";
-            case "INTEGER", "REAL" -> "write NOT NULL DEFAULT 0";
+        return switch (Affinity.of(column.type(), false)) {
+            case TEXT -> "write NOT NULL DEFAULT ''";
+            case INTEGER, REAL -> "write NOT NULL DEFAULT 0";
             default -> "add a DEFAULT";
         };
     }

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.type;
 
+import dev.corrosion.sql.Affinity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,17 +20,12 @@ final class DeclaredTypes {
         if (exact != null) {
             return exact;
         }
-        // as SQLite finds the affinity of other names
-        if (name.contains("int")) {
-            return PgType.INT8;
-        } else if (name.contains("char") || name.contains("clob") || name.contains("text")) {
-            return PgType.TEXT;
-        } else if (name.contains("blob")) {
-            return PgType.BYTEA;
-        } else if (name.contains("real") || name.contains("floa") || name.contains("doub")) {
-            return PgType.FLOAT8;
-        }
-        return PgType.TEXT;
+        return switch (Affinity.of(name, false)) {
+            case INTEGER -> PgType.INT8;
+            case REAL -> PgType.FLOAT8;
+            case BLOB -> PgType.BYTEA;
+            case TEXT, NUMERIC -> PgType.TEXT;
+        };
     }
 
     private static @Nullable PgType exact(String name) {

@@ -1,16 +1,17 @@
-package dev.corrosion.query;
+package dev.corrosion.sql;
 
 import java.util.Locale;
 
-/** Type affinity of a column: "Datatypes in SQLite", section 3.1. */
-enum Affinity {
+/** Type affinity of a column, https://sqlite.org/datatype3.html, section 3.1. Nodes compare the names of the constants. */
+public enum Affinity {
     INTEGER,
     TEXT,
     BLOB,
     REAL,
     NUMERIC;
 
-    static Affinity of(String declaredType) {
+    /** @param strict whether the table is STRICT, where the type ANY converts nothing */
+    public static Affinity of(String declaredType, boolean strict) {
         String type = declaredType.toUpperCase(Locale.ROOT);
         if (type.contains("INT")) {
             return INTEGER;
@@ -18,7 +19,7 @@ enum Affinity {
         if (type.contains("CHAR") || type.contains("CLOB") || type.contains("TEXT")) {
             return TEXT;
         }
-        if (type.isEmpty() || type.contains("BLOB")) {
+        if (type.isEmpty() || type.contains("BLOB") || (strict && type.equals("ANY"))) {
             return BLOB;
         }
         return type.contains("REAL") || type.contains("FLOA") || type.contains("DOUB") ? REAL : NUMERIC;
