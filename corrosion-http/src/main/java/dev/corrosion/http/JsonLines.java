@@ -1,5 +1,7 @@
 package dev.corrosion.http;
 
+import dev.corrosion.SubscriptionEvent.RowChange;
+import dev.corrosion.client.internal.ChangeJson;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +32,7 @@ final class JsonLines {
         return line(json -> {
             json.writeArrayPropertyStart("row");
             json.writeNumber(rowId);
-            cells(json, cells);
+            ChangeJson.writeCells(json, cells);
             json.writeEndArray();
         });
     }
@@ -47,22 +49,15 @@ final class JsonLines {
         });
     }
 
-    static byte[] change(String type, long rowId, List<@Nullable Object> cells, long changeId) {
-        return line(json -> {
-            json.writeArrayPropertyStart("change");
-            json.writeString(type);
-            json.writeNumber(rowId);
-            cells(json, cells);
-            json.writeNumber(changeId);
-            json.writeEndArray();
-        });
+    static byte[] change(RowChange change, List<@Nullable Object> cells) {
+        return line(json -> ChangeJson.writeChange(json, change, cells));
     }
 
     static byte[] notify(String type, List<@Nullable Object> key) {
         return line(json -> {
             json.writeArrayPropertyStart("notify");
             json.writeString(type);
-            cells(json, key);
+            ChangeJson.writeCells(json, key);
             json.writeEndArray();
         });
     }
@@ -83,7 +78,7 @@ final class JsonLines {
     static byte[] value(@Nullable Object cell) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator json = Json.FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {
-            cell(json, cell);
+            ChangeJson.writeCell(json, cell);
         }
         return bytes.toByteArray();
     }
@@ -104,39 +99,6 @@ final class JsonLines {
             json.writeStartObject();
             properties.accept(json);
             json.writeEndObject();
-        }
-    }
-
-    private static void cells(JsonGenerator json, List<@Nullable Object> cells) {
-        json.writeStartArray();
-        cells.forEach(cell -> cell(json, cell));
-        json.writeEndArray();
-    }
-
-    private static void cell(JsonGenerator json, @Nullable Object cell) {
-        if (cell == null) {
-            json.writeNull();
-        } else if (cell instanceof Double real) {
-            real(json, real);
-        } else if (cell instanceof Number integer) {
-            json.writeNumber(integer.longValue());
-        } else if (cell instanceof byte[] bytes) {
-            json.writeStartArray();
-            for (byte b : bytes) {
-                json.writeNumber(b & 0xff);
-            }
-            json.writeEndArray();
-        } else {
-            json.writeString(cell.toString());
-        }
-    }
-
-    /** JSON has no infinite numbers; they are encoded as null. */
-    private static void real(JsonGenerator json, double real) {
-        if (Double.isFinite(real)) {
-            json.writeNumber(real);
-        } else {
-            json.writeNull();
         }
     }
 }

@@ -17,7 +17,6 @@ import dev.corrosion.internal.access.Scope;
 import dev.corrosion.memory.HeapFullException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -175,9 +174,7 @@ final class Subscriptions {
 
     private static Iterable<byte[]> line(SubscriptionEvent event, long startNanos) {
         if (event instanceof RowChange change) {
-            String type = change.type().name().toLowerCase(Locale.ROOT);
-            return RowPieces.of(
-                    change.row().values(), cells -> JsonLines.change(type, change.rowId(), cells, change.changeId()));
+            return RowPieces.of(change.row().values(), cells -> JsonLines.change(change, cells));
         }
         if (event instanceof RowSnapshot row) {
             return RowPieces.of(row.row().values(), cells -> JsonLines.row(row.rowId(), cells));

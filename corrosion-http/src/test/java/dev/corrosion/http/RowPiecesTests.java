@@ -2,6 +2,9 @@ package dev.corrosion.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.Row;
+import dev.corrosion.SubscriptionEvent.RowChange;
+import dev.corrosion.SubscriptionEvent.Type;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;
@@ -19,12 +22,13 @@ class RowPiecesTests {
         new Random(1).nextBytes(blob);
         List<@Nullable Object> cells = Arrays.asList(
                 blob, null, "", "x".repeat(size), 1.0, new byte[0], "\"\uD83D\uDE00\né".repeat(size), 7L, blob);
+        RowChange change = new RowChange(Type.UPDATE, 3, Row.of(List.of("id"), 1L), null, 4, null, 0, true);
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        for (byte[] piece : RowPieces.of(cells, some -> JsonLines.change("update", 3, some, 4))) {
+        for (byte[] piece : RowPieces.of(cells, some -> JsonLines.change(change, some))) {
             assertThat(piece.length).isLessThan(64 << 10);
             all.writeBytes(piece);
         }
-        assertThat(Arrays.mismatch(all.toByteArray(), JsonLines.change("update", 3, cells, 4)))
+        assertThat(Arrays.mismatch(all.toByteArray(), JsonLines.change(change, cells)))
                 .isNegative();
     }
 }

@@ -7,6 +7,7 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.EndOfQuery;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionLagException;
+import dev.corrosion.client.internal.ChangeJson;
 import dev.corrosion.postgres.type.PgException;
 import java.util.HashMap;
 import java.util.Map;
