@@ -2,6 +2,7 @@ package dev.corrosion.query;
 
 import dev.corrosion.query.grammar.SQLiteParser.Function_callContext;
 import dev.corrosion.query.grammar.SQLiteParser.Order_by_stmtContext;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.util.List;
@@ -53,7 +54,7 @@ final class Aggregates {
     static boolean isIn(String text, DatabaseSchema catalog) {
         List<SqlToken> tokens = SqlTokenizer.tokenize(text);
         for (int i = 0; i + 1 < tokens.size(); i++) {
-            String name = DatabaseSchema.lower(tokens.get(i).name());
+            String name = SqlNames.lower(tokens.get(i).name());
             if (tokens.get(i + 1).is("(") && (catalog.isAggregate(name, 0) || catalog.isAggregate(name, 1))) {
                 return true;
             }

@@ -1,5 +1,6 @@
 package dev.corrosion.query;
 
+import dev.corrosion.sql.SqlNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -25,13 +26,7 @@ enum Collation {
     NOCASE {
         @Override
         String canonical(String text) {
-            for (int i = 0; i < text.length(); i++) {
-                char c = text.charAt(i);
-                if (c >= 'A' && c <= 'Z') {
-                    return folded(text);
-                }
-            }
-            return text;
+            return SqlNames.lower(text);
         }
     },
     /** Ignores trailing spaces. */
@@ -158,15 +153,5 @@ enum Collation {
             }
         }
         return Integer.compare(a.length(), b.length());
-    }
-
-    private static String folded(String text) {
-        char[] chars = text.toCharArray();
-        for (int i = 0; i < chars.length; i++) {
-            if (chars[i] >= 'A' && chars[i] <= 'Z') {
-                chars[i] = (char) (chars[i] - 'A' + 'a');
-            }
-        }
-        return new String(chars);
     }
 }

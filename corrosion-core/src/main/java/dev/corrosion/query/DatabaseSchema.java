@@ -63,16 +63,16 @@ final class DatabaseSchema {
                     statement.executeQuery("SELECT type, name, tbl_name, rootpage, sql FROM sqlite_schema")) {
                 while (rows.next()) {
                     if (rows.getString(1).equals("view")) {
-                        catalog.views.put(lower(rows.getString(2)), Objects.requireNonNullElse(rows.getString(5), ""));
+                        catalog.views.put(SqlNames.lower(rows.getString(2)), Objects.requireNonNullElse(rows.getString(5), ""));
                     } else if (rows.getLong(4) > 0) {
-                        catalog.owners.put(rows.getLong(4), lower(rows.getString(3)));
+                        catalog.owners.put(rows.getLong(4), SqlNames.lower(rows.getString(3)));
                     }
                 }
             }
             try (ResultSet rows =
                     statement.executeQuery("SELECT name, narg FROM pragma_function_list WHERE type <> 's'")) {
                 while (rows.next()) {
-                    catalog.aggregates.add(aggregate(lower(rows.getString(1)), rows.getInt(2)));
+                    catalog.aggregates.add(aggregate(SqlNames.lower(rows.getString(1)), rows.getInt(2)));
                 }
             }
             try (ResultSet rows = statement.executeQuery("SELECT s.rootpage, i.name FROM sqlite_schema s,"
@@ -81,7 +81,7 @@ final class DatabaseSchema {
                     String column = rows.getString(2);
                     catalog.indexes
                             .computeIfAbsent(rows.getLong(1), root -> new HashSet<>())
-                            .add(column == null ? null : lower(column));
+                            .add(column == null ? null : SqlNames.lower(column));
                 }
             }
             Map<String, Kind> kinds = new TreeMap<>();
@@ -92,7 +92,7 @@ final class DatabaseSchema {
                 }
             }
             for (Map.Entry<String, Kind> kind : kinds.entrySet()) {
-                catalog.tables.put(lower(kind.getKey()), table(connection, kind.getKey(), kind.getValue()));
+                catalog.tables.put(SqlNames.lower(kind.getKey()), table(connection, kind.getKey(), kind.getValue()));
             }
             return catalog;
         }
@@ -119,11 +119,11 @@ final class DatabaseSchema {
 
     /** Returns the text of a view, or null. */
     @Nullable String view(String name) {
-        return views.get(lower(name));
+        return views.get(SqlNames.lower(name));
     }
 
     Optional<Table> table(String name) {
-        return Optional.ofNullable(tables.get(lower(name)));
+        return Optional.ofNullable(tables.get(SqlNames.lower(name)));
     }
 
     /** Returns whether a function is an aggregate. With two arguments, min and max are not. */
@@ -133,10 +133,6 @@ final class DatabaseSchema {
 
     private static String aggregate(String function, int arguments) {
         return function + "/" + arguments;
-    }
-
-    static String lower(String name) {
-        return SqlNames.lower(name);
     }
 
     private static Table table(Connection connection, String name, Kind kind) throws SQLException {

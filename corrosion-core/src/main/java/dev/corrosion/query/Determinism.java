@@ -2,6 +2,7 @@ package dev.corrosion.query;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.query.Program.Instruction;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlToken.Kind;
 import dev.corrosion.sql.SqlTokenizer;
@@ -50,7 +51,7 @@ final class Determinism {
     }
 
     static boolean isNow(Object value) {
-        return value instanceof String text && NOW.contains(DatabaseSchema.lower(text));
+        return value instanceof String text && NOW.contains(SqlNames.lower(text));
     }
 
     /**
@@ -61,7 +62,7 @@ final class Determinism {
      */
     void require(List<String> texts) {
         for (Instruction step : program.instructions()) {
-            if (step.is("Function", "PureFunc") && NEVER.contains(DatabaseSchema.lower(step.function()))) {
+            if (step.is("Function", "PureFunc") && NEVER.contains(SqlNames.lower(step.function()))) {
                 throw refuse(step.function());
             }
         }
@@ -83,11 +84,11 @@ final class Determinism {
     }
 
     private static boolean isTime(Instruction step) {
-        return step.is("Function", "PureFunc") && TIMES.containsKey(DatabaseSchema.lower(step.function()));
+        return step.is("Function", "PureFunc") && TIMES.containsKey(SqlNames.lower(step.function()));
     }
 
     private static boolean usesPresent(Instruction call, Set<Long> present) {
-        String function = DatabaseSchema.lower(call.function());
+        String function = SqlNames.lower(call.function());
         long first = call.p2() + Objects.requireNonNull(TIMES.get(function));
         return present.contains(first) || (function.equals("timediff") && present.contains(first + 1));
     }
@@ -96,7 +97,7 @@ final class Determinism {
     private void requireTimes(String text) {
         List<SqlToken> tokens = SqlTokenizer.tokenizeStored(text);
         for (int i = 0; i + 1 < tokens.size(); i++) {
-            Integer before = TIMES.get(DatabaseSchema.lower(tokens.get(i).name()));
+            Integer before = TIMES.get(SqlNames.lower(tokens.get(i).name()));
             boolean call =
                     tokens.get(i).kind() != Kind.LITERAL && tokens.get(i + 1).is("(");
             if (before != null && call && arguments(tokens, i + 2) <= before) {

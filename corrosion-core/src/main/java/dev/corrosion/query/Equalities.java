@@ -56,7 +56,7 @@ final class Equalities {
             Equality equality = found.get().equality();
             if (equality.constants().size() == 1) {
                 single.computeIfAbsent(source, added -> new LinkedHashMap<>())
-                        .putIfAbsent(DatabaseSchema.lower(equality.column().name()), equality);
+                        .putIfAbsent(SqlNames.lower(equality.column().name()), equality);
             } else {
                 shortest.merge(
                         source,

@@ -69,7 +69,7 @@ final class Expressions {
     }
 
     static String functionName(Function_callContext call) {
-        return DatabaseSchema.lower(unquote(call.function_name().getText()));
+        return SqlNames.lower(unquote(call.function_name().getText()));
     }
 
     /** Returns the table and column for a name; empty if it is something else, such as an alias or a rowid. */
@@ -112,7 +112,7 @@ final class Expressions {
                     found.add(i);
                 }
             }
-            if (!column && aliases.contains(DatabaseSchema.lower(token.name()))) {
+            if (!column && aliases.contains(SqlNames.lower(token.name()))) {
                 for (int i = 0; i < sources.size(); i++) {
                     found.add(i);
                 }

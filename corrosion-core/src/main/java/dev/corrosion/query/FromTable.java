@@ -32,7 +32,7 @@ record FromTable(String alias, Table table, boolean optional) {
 
     /** Returns its name in {@link ChangedRows}. */
     String tableName() {
-        return DatabaseSchema.lower(table.name());
+        return SqlNames.lower(table.name());
     }
 
     private String qualified(KeyColumn column) {

@@ -114,7 +114,7 @@ final class Grouping {
             }
         }
         for (SqlToken token : SqlTokenizer.tokenize(parts.parsed().text(term))) {
-            if (parts.aliases().contains(DatabaseSchema.lower(token.name()))
+            if (parts.aliases().contains(SqlNames.lower(token.name()))
                     && parts.sources().stream()
                             .noneMatch(s -> s.table().column(token.name()).isPresent())) {
                 throw new NotFollowed(
@@ -141,7 +141,7 @@ final class Grouping {
         if (part instanceof Primary_columnContext column) {
             boolean alias = column.table == null
                     && !isColumn(column)
-                    && parts.aliases().contains(DatabaseSchema.lower(Expressions.columnName(column)));
+                    && parts.aliases().contains(SqlNames.lower(Expressions.columnName(column)));
             if (!alias) {
                 throw new NotFollowed("it shows " + column.getText() + ", of which a group may have several values");
             }
@@ -187,7 +187,7 @@ final class Grouping {
     private String normal(ParserRuleContext expression) {
         ParserRuleContext at = Expressions.unwrap(expression);
         return SqlTokenizer.tokenize(parts.parsed().text(at)).stream()
-                .map(token -> token.kind() == Kind.LITERAL ? token.text() : DatabaseSchema.lower(token.name()))
+                .map(token -> token.kind() == Kind.LITERAL ? token.text() : SqlNames.lower(token.name()))
                 .collect(Collectors.joining(" "));
     }
 }

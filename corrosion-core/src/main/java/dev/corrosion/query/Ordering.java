@@ -91,7 +91,7 @@ record Ordering(SortOrder order, List<String> expressions) {
         for (SqlToken token : SqlTokenizer.tokenize(text)) {
             boolean isColumn = parts.sources().stream()
                     .anyMatch(source -> source.table().column(token.name()).isPresent());
-            if (aliases.contains(DatabaseSchema.lower(token.name())) && !isColumn) {
+            if (aliases.contains(SqlNames.lower(token.name())) && !isColumn) {
                 throw new NotFollowed(
                         "it orders by an expression of " + token.name() + ", a name that it gives itself");
             }

@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;
@@ -172,7 +173,7 @@ public final class QueryEngine {
                 columns.add(metaData.getColumnLabel(i));
                 String table = metaData.getTableName(i);
                 if (table != null && !table.isEmpty()) {
-                    origins.putIfAbsent(DatabaseSchema.lower(table + "." + metaData.getColumnLabel(i)), i - 1);
+                    origins.putIfAbsent(SqlNames.lower(table + "." + metaData.getColumnLabel(i)), i - 1);
                 }
             }
         }
@@ -193,7 +194,7 @@ public final class QueryEngine {
         List<Integer> found = new ArrayList<>();
         for (String table : readSet.tables()) {
             for (KeyColumn key : schema.table(table).map(Table::key).orElse(List.of())) {
-                Integer column = origins.get(DatabaseSchema.lower(table + "." + key.name()));
+                Integer column = origins.get(SqlNames.lower(table + "." + key.name()));
                 if (column == null) {
                     return List.of();
                 }

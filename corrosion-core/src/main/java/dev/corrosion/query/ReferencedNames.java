@@ -39,7 +39,7 @@ final class ReferencedNames {
         Set<String> read = new TreeSet<>();
         boolean generated = false;
         for (Column column : catalog.table(table).map(Table::columns).orElse(List.of())) {
-            String name = DatabaseSchema.lower(column.name());
+            String name = SqlNames.lower(column.name());
             if (words.contains(name)) {
                 read.add(name);
                 generated |= column.generated(); // computed from columns that the query need not name
@@ -54,7 +54,7 @@ final class ReferencedNames {
         catalog.table(table)
                 .map(Table::columns)
                 .orElse(List.of())
-                .forEach(column -> all.add(DatabaseSchema.lower(column.name())));
+                .forEach(column -> all.add(SqlNames.lower(column.name())));
         return all;
     }
 
@@ -83,8 +83,8 @@ final class ReferencedNames {
     /** SQLite accepts a string as a name where only a name is possible. */
     private static Optional<String> name(SqlToken token) {
         return switch (token.kind()) {
-            case WORD, QUOTED -> Optional.of(DatabaseSchema.lower(token.name()));
-            case LITERAL -> Optional.of(DatabaseSchema.lower(SqlNames.textOf(token.text())));
+            case WORD, QUOTED -> Optional.of(SqlNames.lower(token.name()));
+            case LITERAL -> Optional.of(SqlNames.lower(SqlNames.textOf(token.text())));
             case NUMBER, PARAMETER, SEMICOLON, SYMBOL -> Optional.empty();
         };
     }

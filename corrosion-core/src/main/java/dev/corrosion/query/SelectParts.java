@@ -125,7 +125,7 @@ record SelectParts(
         for (Result_columnContext column : core.result_column()) {
             String alias = alias(column);
             if (alias != null) {
-                aliases.add(DatabaseSchema.lower(alias));
+                aliases.add(SqlNames.lower(alias));
             }
         }
         return aliases;
@@ -194,7 +194,7 @@ record SelectParts(
                 .filter(token -> token.kind() == SqlToken.Kind.QUOTED)
                 .forEach(tokens::add);
         for (SqlToken token : tokens) {
-            if (aliases.contains(DatabaseSchema.lower(token.name()))
+            if (aliases.contains(SqlNames.lower(token.name()))
                     && sources.stream()
                             .noneMatch(source ->
                                     source.table().column(token.name()).isPresent())) {

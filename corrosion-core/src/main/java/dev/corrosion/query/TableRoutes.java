@@ -185,7 +185,7 @@ final class TableRoutes {
     private static boolean mayConcern(WrittenRow row, EqualityIndex index) {
         List<@Nullable Object> values = new ArrayList<>(index.columns().size());
         for (String column : index.columns()) {
-            String name = DatabaseSchema.lower(column);
+            String name = SqlNames.lower(column);
             if (!row.values().containsKey(name)) {
                 return true;
             }

@@ -80,18 +80,14 @@ final class WrittenRows {
             if (change.isSentinel()) {
                 cells = false;
             } else {
-                values.put(lower(change.cid()), change.val());
+                values.put(SqlNames.lower(change.cid()), change.val());
             }
         }
         cells &= values.size() < table.columns().size();
         Map<String, @Nullable Object> known = new HashMap<>(values);
         for (int i = 0; i < key.size(); i++) {
-            known.put(lower(table.key().get(i)), key.get(i));
+            known.put(SqlNames.lower(table.key().get(i)), key.get(i));
         }
         return new WrittenRow(ChangeFeed.name(table), key, cells ? values.keySet() : null, known, first.cl() % 2 == 0);
-    }
-
-    private static String lower(String name) {
-        return SqlNames.lower(name);
     }
 }

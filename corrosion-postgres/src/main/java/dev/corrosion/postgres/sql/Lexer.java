@@ -3,6 +3,7 @@ package dev.corrosion.postgres.sql;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.sql.Token.Kind;
 import dev.corrosion.postgres.type.PgException;
+import dev.corrosion.sql.SqlNames;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +73,7 @@ final class Lexer {
                     && (isNameStart(sql.charAt(at)) || isDigit(sql.charAt(at)) || sql.charAt(at) == '$')) {
                 at++;
             }
-            add(Kind.WORD, fold(sql.substring(start, at)), start);
+            add(Kind.WORD, SqlNames.lower(sql.substring(start, at)), start); // PostgreSQL too folds only A to Z
         } else {
             symbol(c, after);
         }
@@ -295,24 +296,6 @@ final class Lexer {
 
     private static PgException unterminated(String what, int start) {
         return new PgException("42601", "unterminated " + what + " at character " + (start + 1));
-    }
-
-    /** Only ASCII letters, as PostgreSQL does for UTF-8. */
-    private static String fold(String name) {
-        for (int i = 0; i < name.length(); i++) {
-            char c = name.charAt(i);
-            if (c >= 'A' && c <= 'Z') {
-                StringBuilder folded = new StringBuilder(name);
-                for (int j = i; j < name.length(); j++) {
-                    char upper = name.charAt(j);
-                    if (upper >= 'A' && upper <= 'Z') {
-                        folded.setCharAt(j, (char) (upper + 32));
-                    }
-                }
-                return folded.toString();
-            }
-        }
-        return name;
     }
 
     private static boolean isSpace(char c) {
