@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.json.BasicJsonParser;
 import org.springframework.boot.json.JsonParseException;
 import org.springframework.boot.json.JsonParser;
 
@@ -22,12 +21,6 @@ final class JsonObject {
 
     private static final JsonParser JSON = StandardJsonParser.INSTANCE;
 
-    /**
-     * Whether Spring's basic parser is in use, because there is no JSON library. It returns {@code null}, {@code true}
-     * and {@code false} as strings.
-     */
-    private static final boolean BASIC_PARSER = JSON instanceof BasicJsonParser;
-
     /** Values by original field name. */
     private final Map<String, Object> originalNames = new LinkedHashMap<>();
 
@@ -36,7 +29,7 @@ final class JsonObject {
 
     private JsonObject(Map<?, ?> json) {
         json.forEach((name, value) -> {
-            if (value != null && !(BASIC_PARSER && value.equals("null"))) {
+            if (value != null) {
                 originalNames.put(String.valueOf(name), value);
                 values.put(key(String.valueOf(name)), value);
             }
@@ -87,7 +80,6 @@ final class JsonObject {
         }
         return value.equals("")
                 || value.equals(false)
-                || (BASIC_PARSER && value.equals("false"))
                 || (value instanceof Number number && number.doubleValue() == 0);
     }
 
