@@ -2,6 +2,7 @@ package dev.corrosion.cli;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.TextFile;
+import dev.corrosion.internal.PropertiesText;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -82,18 +83,7 @@ final class ConfigFile {
     }
 
     private static List<Map<String, String>> properties(String name, String text) {
-        StringBuilder ascii = new StringBuilder(); // the loader does not read UTF-8
-        boolean afterBackslash = false;
-        for (int i = 0; i < text.length(); i++) {
-            char character = text.charAt(i);
-            if (character <= '~') {
-                ascii.append(character);
-            } else {
-                ascii.append(afterBackslash ? "" : "\\").append(String.format(Locale.ROOT, "u%04x", (int) character));
-            }
-            afterBackslash = character == '\\' && !afterBackslash;
-        }
-        return load(new PropertiesPropertySourceLoader(), "a properties file", name, ascii.toString());
+        return load(new PropertiesPropertySourceLoader(), "a properties file", name, PropertiesText.toAscii(text));
     }
 
     /** Rewrites JSON for the loader of YAML, which would take comments and missing commas for text, and round numbers. */

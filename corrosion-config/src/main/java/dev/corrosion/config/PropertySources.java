@@ -2,6 +2,7 @@ package dev.corrosion.config;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.config.ConfigTable.Entry;
+import dev.corrosion.internal.PropertiesText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,8 +29,6 @@ final class PropertySources {
 
     private static final String PROFILE_ORDER = "corrosion.config.profile-order";
     private static final String BYTE_ORDER_MARK = "\uFEFF";
-
-    private static final char LAST_ASCII = '~';
 
     private PropertySources() {}
 
@@ -110,23 +109,8 @@ final class PropertySources {
     private static byte[] bytes(Entry entry) {
         String text = text(entry);
         String document = text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
-        return (entry.format().equalsIgnoreCase("properties") ? escaped(document) : document)
+        return (entry.format().equalsIgnoreCase("properties") ? PropertiesText.toAscii(document) : document)
                 .getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static String escaped(String properties) {
-        StringBuilder ascii = new StringBuilder(properties.length());
-        boolean afterBackslash = false;
-        for (int i = 0; i < properties.length(); i++) {
-            char character = properties.charAt(i);
-            if (character <= LAST_ASCII) {
-                ascii.append(character);
-            } else {
-                ascii.append(afterBackslash ? "" : "\\").append(String.format(Locale.ROOT, "u%04x", (int) character));
-            }
-            afterBackslash = character == '\\' && !afterBackslash;
-        }
-        return ascii.toString();
     }
 
     private static PropertySourceLoader loader(Entry entry) {
