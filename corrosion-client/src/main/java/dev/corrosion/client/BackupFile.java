@@ -6,6 +6,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.client.protocol.Operation.BackupPart;
 import dev.corrosion.internal.BackupChecksum;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.internal.Sha256;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -16,8 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.UUID;
@@ -39,7 +38,7 @@ final class BackupFile implements AutoCloseable {
         this.partial = target.resolveSibling(target.getFileName() + ".partial-" + UUID.randomUUID());
         this.progress = progress;
         this.channel = FileMode.openPrivate(partial, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        this.out = new DigestOutputStream(Channels.newOutputStream(channel), sha256());
+        this.out = new DigestOutputStream(Channels.newOutputStream(channel), Sha256.newDigest());
     }
 
     /** @throws CorrosionException if the file exists or cannot be created */
@@ -59,14 +58,6 @@ final class BackupFile implements AutoCloseable {
     private static CorrosionException exists(Path file) {
         return new CorrosionException("no backup was written: " + file
                 + " exists, and a backup never overwrites a file; choose a name that does not exist");
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 
     void add(BackupPart part) {

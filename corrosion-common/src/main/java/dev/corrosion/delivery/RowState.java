@@ -2,10 +2,10 @@ package dev.corrosion.delivery;
 
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ final class RowState {
      * @param columns columns of its result, which a new column of a table changes if the query selects all
      */
     static int query(Statement statement, List<String> key, List<String> columns) {
-        MessageDigest digest = digest();
+        MessageDigest digest = Sha256.newDigest();
         add(digest, statement.sql());
         statement.parameters().forEach(value -> add(digest, value));
         statement.named().forEach((name, value) -> {
@@ -59,7 +59,7 @@ final class RowState {
     }
 
     static long of(int query, Row row) {
-        MessageDigest digest = digest();
+        MessageDigest digest = Sha256.newDigest();
         row.values().forEach(value -> add(digest, value));
         return (ByteBuffer.wrap(digest.digest()).getLong() & ~(long) QUERY_MASK) | query;
     }
@@ -77,13 +77,5 @@ final class RowState {
         digest.update(type);
         digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(content.length).array());
         digest.update(content);
-    }
-
-    private static MessageDigest digest() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 }

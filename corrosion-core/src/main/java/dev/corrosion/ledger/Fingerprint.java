@@ -1,8 +1,8 @@
 package dev.corrosion.ledger;
 
+import dev.corrosion.internal.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * 128-bit hash of a set. The hashes of the members are added, so their order is irrelevant and a member is removed by
@@ -21,14 +21,10 @@ public record Fingerprint(long high, long low) {
      * Returns the fingerprint of a member from the bytes between position and limit: the first half of their SHA-256.
      */
     public static Fingerprint of(ByteBuffer member) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(member);
-            ByteBuffer hash = ByteBuffer.wrap(digest.digest());
-            return new Fingerprint(hash.getLong(), hash.getLong());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(member);
+        ByteBuffer hash = ByteBuffer.wrap(digest.digest());
+        return new Fingerprint(hash.getLong(), hash.getLong());
     }
 
     public Fingerprint plus(Fingerprint other) {

@@ -3,12 +3,11 @@ package dev.corrosion.http;
 import dev.corrosion.Backup;
 import dev.corrosion.Corrosion;
 import dev.corrosion.client.protocol.Operation.BackupPart;
+import dev.corrosion.internal.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -77,7 +76,7 @@ final class BackupStream {
 
         private Content(Path file) throws IOException {
             this.size = Files.size(file);
-            this.in = new DigestInputStream(Files.newInputStream(file), sha256());
+            this.in = new DigestInputStream(Files.newInputStream(file), Sha256.newDigest());
         }
 
         private Content next(SynchronousSink<BackupPart> sink) {
@@ -103,14 +102,6 @@ final class BackupStream {
             } catch (IOException e) {
                 log.debug("Failed to close a backup: {}", e.toString());
             }
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 }

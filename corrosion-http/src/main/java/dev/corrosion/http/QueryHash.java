@@ -2,11 +2,11 @@ package dev.corrosion.http;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.Sha256;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -28,7 +28,7 @@ final class QueryHash {
     /** @param query a valid query; its parameters may be positional, numbered or named */
     static String of(Statement query) {
         try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            MessageDigest digest = Sha256.newDigest();
             Map<String, Integer> names = new LinkedHashMap<>();
             int position = 0;
             for (SqlToken token : SqlTokenizer.tokenize(query.sql())) {
@@ -47,8 +47,6 @@ final class QueryHash {
             query.parameters().forEach(value -> add(digest, text(value)));
             names.keySet().forEach(name -> add(digest, text(query.named().get(name))));
             return HexFormat.of().formatHex(digest.digest(), 0, BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
         } catch (CorrosionException e) {
             throw new ApiException(ApiException.BAD_REQUEST, String.valueOf(e.getMessage()), e);
         }

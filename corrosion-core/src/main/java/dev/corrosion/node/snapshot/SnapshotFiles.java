@@ -1,6 +1,7 @@
 package dev.corrosion.node.snapshot;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.Sha256;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.store.CopyProgress;
 import dev.corrosion.store.Database;
@@ -12,8 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -211,21 +210,13 @@ public final class SnapshotFiles implements AutoCloseable {
 
     static String hash(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file);
-                DigestInputStream hashed = new DigestInputStream(in, sha256())) {
+                DigestInputStream hashed = new DigestInputStream(in, Sha256.newDigest())) {
             byte[] buffer = new byte[BUFFER_BYTES];
             int read = hashed.read(buffer);
             while (read >= 0) {
                 read = hashed.read(buffer);
             }
             return HexFormat.of().formatHex(hashed.getMessageDigest().digest());
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 

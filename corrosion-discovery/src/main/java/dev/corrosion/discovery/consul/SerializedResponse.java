@@ -2,8 +2,7 @@ package dev.corrosion.discovery.consul;
 
 import dev.corrosion.discovery.internal.LookupMemory;
 import dev.corrosion.http.ApiResponse;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.corrosion.internal.Sha256;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -57,11 +56,7 @@ record SerializedResponse(byte[] json, String hash) {
     }
 
     private static String hash(byte[] json) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(json);
-            return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
+        byte[] digest = Sha256.newDigest().digest(json);
+        return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
     }
 }

@@ -3,9 +3,9 @@ package dev.corrosion.postgres.server;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.NodeStatus;
+import dev.corrosion.internal.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -86,12 +86,7 @@ final class SnapshotReads {
     }
 
     private String digest(Connection connection) throws SQLException {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        MessageDigest digest = Sha256.newDigest();
         for (Query query : queries) {
             try (PreparedStatement statement = connection.prepareStatement(query.sql())) {
                 running.use(statement);
