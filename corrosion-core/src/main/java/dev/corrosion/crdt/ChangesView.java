@@ -1,6 +1,7 @@
 package dev.corrosion.crdt;
 
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.store.PlainSql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -26,9 +27,7 @@ final class ChangesView {
     private ChangesView() {}
 
     static void drop(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("DROP VIEW IF EXISTS " + NAME);
-        }
+        PlainSql.execute(connection, "DROP VIEW IF EXISTS " + NAME);
     }
 
     /** Creates or replaces the view. Tables beyond the limit are left out. */

@@ -3,9 +3,9 @@ package dev.corrosion.jdbc;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.store.PausableReaders;
+import dev.corrosion.store.PlainSql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -147,7 +147,7 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
         Connection connection = kept == null ? opener.get() : kept;
         try {
             if (snapshot) {
-                run(connection, "BEGIN");
+                PlainSql.execute(connection, "BEGIN");
             }
             return connection;
         } catch (SQLException e) {
@@ -176,7 +176,7 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
         try {
             if (connection != null) {
                 if (reader.isSnapshot()) {
-                    run(connection, "ROLLBACK");
+                    PlainSql.execute(connection, "ROLLBACK");
                 }
                 idle.addFirst(connection);
                 if (closed) { // read after addFirst(); close() does both in the opposite order
@@ -188,12 +188,6 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
             discard(connection);
         } finally {
             reader.giveBack.run();
-        }
-    }
-
-    private static void run(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
         }
     }
 

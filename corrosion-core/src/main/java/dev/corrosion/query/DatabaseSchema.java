@@ -2,6 +2,7 @@ package dev.corrosion.query;
 
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.store.PlainSql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -44,11 +45,7 @@ final class DatabaseSchema {
 
     /** Returns a number that changes with every change of the schema. */
     static long version(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("PRAGMA schema_version")) {
-            row.next();
-            return row.getLong(1);
-        }
+        return PlainSql.number(connection, "PRAGMA schema_version");
     }
 
     static DatabaseSchema read(Connection connection) throws SQLException {

@@ -4,6 +4,7 @@ import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.protocol.KnownTables;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.store.PlainSql;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -92,10 +93,8 @@ public final class ClusterTables {
     }
 
     static void createTable(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("CREATE TABLE IF NOT EXISTS " + TABLE
+        PlainSql.execute(connection, "CREATE TABLE IF NOT EXISTS " + TABLE
                     + " (id INTEGER PRIMARY KEY, declaration BLOB NOT NULL, own INTEGER NOT NULL)");
-        }
     }
 
     /** Reads them from a database to which a schema has been applied. */

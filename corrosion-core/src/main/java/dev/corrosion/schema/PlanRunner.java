@@ -17,6 +17,7 @@ import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.PlainSql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -200,9 +201,7 @@ final class PlanRunner {
     private void noteWrittenCells(String table) throws SQLException {
 
         List<Column> key = TableColumns.read(connection, table).key();
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(TableRebuild.createWritten(key));
-        }
+        PlainSql.execute(connection, TableRebuild.createWritten(key));
         String insert = "INSERT INTO " + TableRebuild.WRITTEN + " VALUES (?" + ", ?".repeat(key.size()) + ")";
         try (PreparedStatement written = connection.prepareStatement(insert)) {
             replica.parked().forEachChange(table, change -> {

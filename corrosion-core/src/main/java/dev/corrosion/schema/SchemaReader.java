@@ -9,6 +9,7 @@ import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.store.PlainSql;
 import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -159,9 +160,7 @@ final class SchemaReader {
 
     private void create(SchemaStatement statement, String type) throws SQLException {
         long before = lastObject();
-        try (Statement run = scratch.createStatement()) {
-            run.execute(statement.sql());
-        }
+        PlainSql.execute(scratch, statement.sql());
         try (PreparedStatement select = scratch.prepareStatement(
                 "SELECT name, tbl_name, sql FROM sqlite_schema WHERE rowid > ? AND type = ? AND sql IS NOT NULL")) {
             select.setLong(1, before);
@@ -220,11 +219,7 @@ final class SchemaReader {
     }
 
     private long lastObject() throws SQLException {
-        try (Statement statement = scratch.createStatement();
-                ResultSet row = statement.executeQuery("SELECT coalesce(max(rowid), 0) FROM sqlite_schema")) {
-            row.next();
-            return row.getLong(1);
-        }
+        return PlainSql.number(scratch, "SELECT coalesce(max(rowid), 0) FROM sqlite_schema");
     }
 
     private void add(String type, String name, String target, String sql, SchemaStatement statement)

@@ -5,6 +5,7 @@ import static dev.corrosion.sql.SqlNames.quote;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.store.PlainSql;
 import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -49,9 +50,7 @@ final class TableReplacement {
     static void remove(Connection connection, Replica replica, String table) throws SQLException {
         replica.parked().parkAll(table);
         replica.drop(connection, table);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("DROP TABLE " + quote(table));
-        }
+        PlainSql.execute(connection, "DROP TABLE " + quote(table));
     }
 
     /** Returns whether rows can be copied with their clocks in place, which is much faster than merging them again. */

@@ -56,7 +56,7 @@ final class ConnectionFactory {
             extend(connection);
             requireApplicationId(connection);
             TemporaryFiles.prepare(connection, Objects.requireNonNull(file.getParent()));
-            run(connection, "PRAGMA wal_autocheckpoint = 0"); // done by Checkpointer
+            PlainSql.execute(connection, "PRAGMA wal_autocheckpoint = 0"); // done by Checkpointer
             return connection;
         } catch (SQLException e) {
             throw closeAfter(file, e, connection);
@@ -74,12 +74,6 @@ final class ConnectionFactory {
         }
     }
 
-    private static void run(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
-    }
-
     static Connection openReader(Path file, int cacheKib) {
         SQLiteConfig config = common(cacheKib);
         config.resetOpenMode(SQLiteOpenMode.CREATE); // do not replace a missing file by an empty one
@@ -91,7 +85,7 @@ final class ConnectionFactory {
                             SQLiteLimits.SQLITE_LIMIT_LENGTH,
                             Math.max(2 * Database.MAX_ROW_BYTES, Heap.maxValueBytes()));
             extend(connection);
-            run(connection, "PRAGMA query_only = ON");
+            PlainSql.execute(connection, "PRAGMA query_only = ON");
             return connection;
         } catch (SQLException e) {
             throw closeAfter(file, e, connection);
@@ -102,7 +96,7 @@ final class ConnectionFactory {
     static Connection openAndRead(Path file, SQLiteConfig config) {
         Connection connection = open(file, config);
         try {
-            run(connection, "SELECT 1 FROM sqlite_schema LIMIT 1");
+            PlainSql.execute(connection, "SELECT 1 FROM sqlite_schema LIMIT 1");
             return connection;
         } catch (SQLException e) {
             throw closeAfter(file, e, connection);
@@ -113,7 +107,7 @@ final class ConnectionFactory {
     static void preload() {
         Path memory = Path.of(":memory:");
         try (Connection connection = open(memory, common(0))) {
-            run(connection, "PRAGMA query_only = ON");
+            PlainSql.execute(connection, "PRAGMA query_only = ON");
         } catch (SQLException e) {
             throw explain(memory, e);
         }
@@ -169,7 +163,7 @@ final class ConnectionFactory {
                 return;
             }
         }
-        run(connection, "PRAGMA application_id = " + APPLICATION_ID);
+        PlainSql.execute(connection, "PRAGMA application_id = " + APPLICATION_ID);
     }
 
     private static CorrosionException closeAfter(Path file, SQLException e, Connection connection) {

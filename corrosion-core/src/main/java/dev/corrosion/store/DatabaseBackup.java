@@ -125,8 +125,8 @@ public final class DatabaseBackup {
 
     /** Converts a database opened by {@link #openExclusive} to the page size that {@link #restore} requires. */
     public static void matchPageSize(Connection alone, Connection live) throws SQLException {
-        long wanted = pragma(live, "page_size");
-        if (pragma(alone, "page_size") != wanted) {
+        long wanted = PlainSql.number(live, "PRAGMA page_size");
+        if (PlainSql.number(alone, "PRAGMA page_size") != wanted) {
             try (Statement statement = alone.createStatement()) {
                 statement.execute("PRAGMA page_size = " + wanted);
                 statement.execute("VACUUM");
@@ -153,14 +153,6 @@ public final class DatabaseBackup {
                         RESTORE_PAGES);
         if (code != 0) {
             throw new SQLException("the content of the database could not be replaced", null, code);
-        }
-    }
-
-    private static long pragma(Connection connection, String name) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("PRAGMA " + name)) {
-            row.next();
-            return row.getLong(1);
         }
     }
 }

@@ -97,15 +97,15 @@ final class Utf16Conversion {
     }
 
     private void copy() throws SQLException {
-        run(from, "PRAGMA journal_mode = DELETE"); // moves the content of a WAL into the file that is kept
-        run(from, "BEGIN EXCLUSIVE");
+        PlainSql.execute(from, "PRAGMA journal_mode = DELETE"); // moves the content of a WAL into the file that is kept
+        PlainSql.execute(from, "BEGIN EXCLUSIVE");
         for (String setting : SETTINGS) {
-            run(to, "PRAGMA " + setting + " = " + pragma(from, setting));
+            PlainSql.execute(to, "PRAGMA " + setting + " = " + pragma(from, setting));
         }
-        run(to, "PRAGMA foreign_keys = OFF");
-        run(to, "PRAGMA ignore_check_constraints = ON");
-        run(to, "PRAGMA synchronous = OFF");
-        run(to, "BEGIN");
+        PlainSql.execute(to, "PRAGMA foreign_keys = OFF");
+        PlainSql.execute(to, "PRAGMA ignore_check_constraints = ON");
+        PlainSql.execute(to, "PRAGMA synchronous = OFF");
+        PlainSql.execute(to, "BEGIN");
         if (!list("SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'virtual'")
                 .isEmpty()) {
             throw new SQLException("it has virtual tables");
@@ -113,7 +113,7 @@ final class Utf16Conversion {
         for (String sql :
                 list("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'"
                         + " ORDER BY rowid")) {
-            run(to, sql);
+            PlainSql.execute(to, sql);
         }
         for (String table : list("SELECT name FROM sqlite_schema WHERE type = 'table' AND (name = 'sqlite_sequence' OR"
                 + " name NOT LIKE 'sqlite\\_%' ESCAPE '\\') ORDER BY name = 'sqlite_sequence'")) {
@@ -121,9 +121,9 @@ final class Utf16Conversion {
         }
         for (String sql : list("SELECT sql FROM sqlite_schema WHERE type <> 'table' AND sql IS NOT NULL ORDER BY type ="
                 + " 'trigger', rowid")) {
-            run(to, sql);
+            PlainSql.execute(to, sql);
         }
-        run(to, "COMMIT");
+        PlainSql.execute(to, "COMMIT");
         List<String> damage = DatabaseBackup.quickCheck(to);
         if (!damage.isEmpty()) {
             throw new SQLException("the new file is damaged: " + damage);
@@ -147,7 +147,7 @@ final class Utf16Conversion {
                     .ifPresent(rowid -> columns.add(0, rowid));
         }
         if (table.equals("sqlite_sequence")) {
-            run(to, "DELETE FROM sqlite_sequence"); // inserting the rows has created entries
+            PlainSql.execute(to, "DELETE FROM sqlite_sequence"); // inserting the rows has created entries
         }
         String all = String.join(", ", columns);
         long rows = 0;
@@ -164,34 +164,17 @@ final class Utf16Conversion {
             }
         }
         List<String> count = List.of("" + rows);
-        if (!list(to, "SELECT count(*) FROM " + name).equals(count)
-                || !list(from, "SELECT count(*) FROM " + name).equals(count)) {
+        if (!PlainSql.texts(to, "SELECT count(*) FROM " + name).equals(count)
+                || !PlainSql.texts(from, "SELECT count(*) FROM " + name).equals(count)) {
             throw new SQLException("not all rows of " + table + " were copied");
         }
     }
 
     private List<String> list(String sql) throws SQLException {
-        return list(from, sql);
-    }
-
-    private static List<String> list(Connection connection, String sql) throws SQLException {
-        List<String> values = new ArrayList<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(sql)) {
-            while (row.next()) {
-                values.add(row.getString(1));
-            }
-        }
-        return values;
+        return PlainSql.texts(from, sql);
     }
 
     private static String pragma(Connection connection, String name) throws SQLException {
-        return list(connection, "PRAGMA " + name).get(0);
-    }
-
-    private static void run(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
+        return PlainSql.texts(connection, "PRAGMA " + name).get(0);
     }
 }

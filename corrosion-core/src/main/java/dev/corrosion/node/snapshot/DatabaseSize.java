@@ -2,10 +2,9 @@ package dev.corrosion.node.snapshot;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.PlainSql;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -45,15 +44,7 @@ public record DatabaseSize(long bytes, boolean replaceable) {
     }
 
     private static long usedBytes(Connection connection) throws SQLException {
-        return (number(connection, "page_count") - number(connection, "freelist_count"))
-                * number(connection, "page_size");
-    }
-
-    private static long number(Connection connection, String pragma) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("PRAGMA " + pragma)) {
-            row.next();
-            return row.getLong(1);
-        }
+        return (PlainSql.number(connection, "PRAGMA page_count") - PlainSql.number(connection, "PRAGMA freelist_count"))
+                * PlainSql.number(connection, "PRAGMA page_size");
     }
 }

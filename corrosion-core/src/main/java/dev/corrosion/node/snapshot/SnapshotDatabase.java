@@ -14,12 +14,12 @@ import dev.corrosion.schema.KeptTables;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.DatabaseBackup;
+import dev.corrosion.store.PlainSql;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -146,14 +146,7 @@ final class SnapshotDatabase implements AutoCloseable {
 
     /** Returns the tables that are not replicated. */
     static List<String> unreplicated(Connection connection) throws SQLException {
-        List<String> tables = new ArrayList<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(UNREPLICATED)) {
-            while (rows.next()) {
-                tables.add(rows.getString(1));
-            }
-        }
-        return tables;
+        return PlainSql.texts(connection, UNREPLICATED);
     }
 
     Replica replica() {
