@@ -100,6 +100,9 @@
     <test.timeout>20m</test.timeout>
     <test.fork-seconds>2400</test.fork-seconds>
     <test.random>false</test.random>
+    <!-- With false, each test class is printed with its time, and failures with their stack traces. -->
+    <test.quiet>true</test.quiet>
+    <test.output-to-file>true</test.output-to-file>
     <!-- Whether a module has long tests. If so, the profile "long" fails when it finds none. -->
     <test.has-long>false</test.has-long>
     <!-- Test JVMs are short: the second compiler and a concurrent collector would cost more than they save. -->
@@ -258,6 +261,11 @@
             <argLine>${test.jvm.args}</argLine>
             <!-- Test classes are shared out between JVMs: one more than two cores, since many tests wait. -->
             <forkCount>3</forkCount>
+            <!-- What tests log, and the result of each class, are in target/surefire-reports. Totals and failures are printed. -->
+            <redirectTestOutputToFile>${test.output-to-file}</redirectTestOutputToFile>
+            <statelessTestsetInfoReporter>
+              <disable>${test.quiet}</disable>
+            </statelessTestsetInfoReporter>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded-groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
@@ -274,6 +282,7 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <argLine>${test.jvm.args}</argLine>
+            <redirectTestOutputToFile>${test.output-to-file}</redirectTestOutputToFile>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded-groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
@@ -352,6 +361,7 @@
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>${maven-enforcer-plugin.version}</version>
+        <inherited>false</inherited>
         <executions>
           <execution>
             <goals>
@@ -456,6 +466,7 @@
         <test.groups>benchmark</test.groups>
         <test.excluded-groups>none</test.excluded-groups>
         <test.jvm.args>-Xmx1g</test.jvm.args>
+        <test.output-to-file>false</test.output-to-file>
       </properties>
     </profile>
     <profile>

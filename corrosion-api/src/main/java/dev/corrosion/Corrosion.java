@@ -69,7 +69,7 @@ public interface Corrosion extends AutoCloseable {
         return ServiceLoader.load(CorrosionProvider.class, Corrosion.class.getClassLoader())
                 .findFirst()
                 .orElseThrow(() -> new CorrosionException("no " + CorrosionProvider.class.getName()
-                        + " on the class path: if this is a shaded jar, merge META-INF/services"));
+                        + " on the class path: add corrosion-core; if this is a shaded jar, merge META-INF/services"));
     }
 
     /** Returns the identity of this database. */

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -14,6 +15,14 @@ import com.tngtech.archunit.lang.ArchRule;
 /** Checks the dependencies between packages that docs/architecture.md lists. */
 @AnalyzeClasses(packages = "dev.corrosion", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
+
+    /** Matches calls and method references that make a result depend on the time or on unseeded random numbers. */
+    private static final DescribedPredicate<JavaAccess<?>> READS_CLOCK_OR_CHANCE =
+            DescribedPredicate.describe("reads a clock or unseeded random numbers", access -> access.getTarget()
+                    .getFullName()
+                    .matches(
+                            "java\\.(lang\\.System\\.(nanoTime|currentTimeMillis)|time\\.\\w+\\.now|lang\\.Math\\.random"
+                                    + "|util\\.UUID\\.randomUUID|(util|security)\\.(\\w*Random|Date)\\.<init>)\\(\\)"));
 
     @ArchTest
     static final ArchRule packagesFormLayers = layeredArchitecture()
@@ -149,7 +158,9 @@ class ArchitectureTest {
                             || type.getFullName().equals("java.lang.Thread")
                             || type.getFullName().equals("java.net.Socket");
                 }
-            });
+            })
+            .orShould()
+            .accessTargetWhere(READS_CLOCK_OR_CHANCE);
 
     /** The decisions about shared rows are tested with events only. */
     @ArchTest
@@ -163,7 +174,9 @@ class ArchitectureTest {
             .resideInAnyPackage("java.util.concurrent..", "reactor..", "org.slf4j..")
             .orShould()
             .dependOnClassesThat()
-            .haveSimpleName("Clock");
+            .haveSimpleName("Clock")
+            .orShould()
+            .accessTargetWhere(READS_CLOCK_OR_CHANCE);
 
     @ArchTest
     static final ArchRule onlyQuicTransportUsesNetty = noClasses()

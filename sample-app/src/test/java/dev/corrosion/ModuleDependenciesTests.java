@@ -2,79 +2,73 @@ package dev.corrosion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.asm.ClassReader;
 
 /**
- * Enforces what a module may use of the others, as described in docs/architecture.md. Every module may use the package
- * {@code dev.corrosion}, the public API of the core, and what {@link #ALLOWED} adds.
+ * Enforces what a module may use of the others, as described in docs/architecture.md. Every module may use
+ * corrosion-api, corrosion-common, and what {@link #ALLOWED} adds.
  */
 class ModuleDependenciesTests {
 
     private static final String CORE = "core";
     private static final String ROOT = "dev.corrosion";
+    private static final int CLASS_ENTRY = 7;
+
+    /** Packages of corrosion-api and corrosion-common. */
+    private static final Pattern SHARED =
+            Pattern.compile("dev\\.corrosion(\\.(sql|memory|delivery|values|internal)(\\..*)?)?");
 
     /** Packages and classes of other modules by module. A module is named after its package below {@code dev.corrosion}. */
     private static final Map<String, Set<String>> ALLOWED = Map.ofEntries(
-            Map.entry(
-                    "client",
-                    Set.of(
-                            "dev.corrosion.internal.BackupChecksum",
-                            "dev.corrosion.internal.FileMode",
-                            "dev.corrosion.sql.SqlValues")),
+            Map.entry("client", Set.of()),
             Map.entry(
                     "spring",
                     Set.of(
-                            "dev.corrosion.internal.FileMode",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.client",
                             "dev.corrosion.client.protocol.SessionCodec",
-                            "dev.corrosion.sql.ValueClass",
                             "dev.corrosion.node.NodeProvider",
-                            "dev.corrosion.internal.WriteSubmitter",
-                            "dev.corrosion.node.members.SeedRegistry",
-                            "dev.corrosion.delivery")),
+                            "dev.corrosion.jdbc.DataSources")),
             Map.entry(
                     "http",
                     Set.of(
-                            "dev.corrosion.internal.FileMode",
+                            "dev.corrosion.client.internal",
+                            "dev.corrosion.spring.internal",
                             "dev.corrosion.client.diagnosis",
-                            "dev.corrosion.memory",
                             "dev.corrosion.client.protocol",
                             "dev.corrosion.spring",
-                            "dev.corrosion.spring.autoconfigure",
-                            "dev.corrosion.internal.WriteSubmitter",
-                            "dev.corrosion.sql.ServiceCatalogue",
-                            "dev.corrosion.sql.SqlToken",
-                            "dev.corrosion.sql.SqlTokenizer",
-                            "dev.corrosion.OverloadedException")),
+                            "dev.corrosion.spring.autoconfigure")),
             Map.entry(
                     "discovery",
                     Set.of(
-                            "dev.corrosion.internal.FileMode",
+                            "dev.corrosion.spring.internal",
                             "dev.corrosion.client",
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.autoconfigure",
-                            "dev.corrosion.http",
-                            "dev.corrosion.OverloadedException")),
+                            "dev.corrosion.http")),
             Map.entry("config", Set.of("dev.corrosion.spring", "dev.corrosion.spring.autoconfigure")),
             Map.entry(
                     "console",
                     Set.of(
+                            "dev.corrosion.spring.internal",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.http",
@@ -84,17 +78,15 @@ class ModuleDependenciesTests {
             Map.entry(
                     "postgres",
                     Set.of(
-                            "dev.corrosion.memory",
-                            "dev.corrosion.http",
-                            "dev.corrosion.http.autoconfigure",
+                            "dev.corrosion.client.internal",
+                            "dev.corrosion.spring.internal",
+                            "dev.corrosion.http.AccessToken", // in deprecated signatures only
                             "dev.corrosion.spring.autoconfigure",
-                            "dev.corrosion.sql.SqlNames",
-                            "dev.corrosion.sql.SqlToken",
-                            "dev.corrosion.sql.SqlTokenizer",
                             "dev.corrosion.store.ConnectionExtension")),
             Map.entry(
                     "dns",
                     Set.of(
+                            "dev.corrosion.spring.internal",
                             "dev.corrosion.discovery",
                             "dev.corrosion.discovery.autoconfigure",
                             "dev.corrosion.discovery.internal.SnapshotMap",
@@ -102,7 +94,6 @@ class ModuleDependenciesTests {
             Map.entry(
                     "agent",
                     Set.of(
-                            "dev.corrosion.memory",
                             "dev.corrosion.spring.actuate",
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.http",
@@ -112,17 +103,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.console.autoconfigure",
                             "dev.corrosion.postgres.autoconfigure",
                             "dev.corrosion.dns.autoconfigure")),
-            Map.entry(
-                    "cli",
-                    Set.of(
-                            "dev.corrosion.internal.BackupChecksum",
-                            "dev.corrosion.internal.FileMode",
-                            "dev.corrosion.client.diagnosis",
-                            "dev.corrosion.client",
-                            "dev.corrosion.sql.SqlToken",
-                            "dev.corrosion.sql.SqlTokenizer",
-                            "dev.corrosion.sql.SqlValues",
-                            "dev.corrosion.tls")),
+            Map.entry("cli", Set.of("dev.corrosion.client.diagnosis", "dev.corrosion.client", "dev.corrosion.tls")),
             Map.entry(
                     "test",
                     Set.of(
@@ -142,7 +123,7 @@ class ModuleDependenciesTests {
     @BeforeAll
     static void importClasses() {
         JavaClasses classes = new ClassFileImporter(List.of(new ImportOption.DoNotIncludeTests())).importPackages(ROOT);
-        modules = classes.stream().collect(Collectors.groupingBy(ModuleDependenciesTests::module));
+        modules = classes.stream().collect(Collectors.groupingBy(type -> module(type.getPackageName())));
     }
 
     @Test
@@ -186,34 +167,52 @@ class ModuleDependenciesTests {
                 "test",
                 "sample"
             })
-    void usesOnlyWhatIsAllowed(String module) {
+    void usesOnlyWhatIsAllowed(String module) throws IOException {
         Set<String> allowed = ALLOWED.getOrDefault(module, Set.of());
         Set<String> used = new TreeSet<>();
         Set<String> violations = new TreeSet<>();
         for (JavaClass type : modules.getOrDefault(module, List.of())) {
-            for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
-                JavaClass target = topLevel(dependency.getTargetClass().getBaseComponentType());
-                if (!target.getName().startsWith(ROOT + '.') || module(target).equals(module)) {
-                    continue;
-                }
-                String name = allowed.contains(target.getName()) ? target.getName() : target.getPackageName();
+            for (String target : usedBy(type)) {
+                String inPackage = target.substring(0, target.lastIndexOf('.'));
+                String name = allowed.contains(target) ? target : inPackage;
                 if (allowed.contains(name)) {
                     used.add(name);
-                } else if (!name.equals(ROOT)) {
-                    violations.add(dependency.getDescription());
+                } else if (!module(inPackage).equals(module)
+                        && !SHARED.matcher(inPackage).matches()) {
+                    violations.add(type.getName() + " uses " + target);
                 }
             }
         }
+
         assertThat(violations).isEmpty();
         assertThat(used).as("entries of ALLOWED that are in use").isEqualTo(new TreeSet<>(allowed));
     }
 
-    private static JavaClass topLevel(JavaClass type) {
-        return type.getEnclosingClass().map(ModuleDependenciesTests::topLevel).orElse(type);
+    /** Returns the top-level classes of this project that a class uses. */
+    private static Set<String> usedBy(JavaClass type) throws IOException {
+        Set<String> names = new TreeSet<>();
+        type.getDirectDependenciesFromSelf()
+                .forEach(dependency -> names.add(
+                        dependency.getTargetClass().getBaseComponentType().getName()));
+        // Of a constant that the compiler has inlined, only the class in the constant pool remains.
+        try (InputStream bytes = type.getSource().orElseThrow().getUri().toURL().openStream()) {
+            ClassReader reader = new ClassReader(bytes);
+            char[] buffer = new char[reader.getMaxStringLength()];
+            for (int item = 1; item < reader.getItemCount(); item++) {
+                int offset = reader.getItem(item);
+                if (offset != 0 && reader.readByte(offset - 1) == CLASS_ENTRY) {
+                    names.add(reader.readUTF8(offset, buffer).replace('/', '.'));
+                }
+            }
+        }
+        return names.stream()
+                .filter(name -> name.startsWith(ROOT + '.'))
+                .map(name -> name.replaceFirst("\\$.*", ""))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static String module(JavaClass type) {
-        String[] names = type.getPackageName().split("\\.", -1);
+    private static String module(String inPackage) {
+        String[] names = inPackage.split("\\.", -1);
         return names.length > 2 && ALLOWED.containsKey(names[2]) ? names[2] : CORE;
     }
 }

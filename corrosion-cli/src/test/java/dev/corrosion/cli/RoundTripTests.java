@@ -145,8 +145,7 @@ class RoundTripTests {
     }
 
     private static String declare(int table, Random random) {
-        List<String> names =
-                new ArrayList<>(NAMES.stream().map(SqlNames::quote).toList());
+        List<String> names = new ArrayList<>(NAMES.stream().map(SqlNames::quote).toList());
         Collections.shuffle(names, random);
         List<String> columns = new ArrayList<>();
         for (int i = 0; i < width(table); i++) {

@@ -10,7 +10,7 @@ public enum Affinity {
     REAL,
     NUMERIC;
 
-    /** @param strict whether the table is STRICT, where the type ANY converts nothing */
+    /** Returns the affinity of a declared type. In a STRICT table, the type ANY converts nothing. */
     public static Affinity of(String declaredType, boolean strict) {
         String type = declaredType.toUpperCase(Locale.ROOT);
         if (type.contains("INT")) {

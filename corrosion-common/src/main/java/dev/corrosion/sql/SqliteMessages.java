@@ -25,7 +25,8 @@ public final class SqliteMessages {
     public static String forClient(SQLException e) {
         String reason = reason(e);
         return reason.equals(TOO_BIG) || String.valueOf(e.getMessage()).endsWith("(" + TOO_BIG + ")")
-                ? TOO_BIG + ": a stored row may have 8 MiB, and the limit for a computed value grows with the heap (-Xmx)"
+                ? TOO_BIG
+                        + ": a stored row may have 8 MiB, and the limit for a computed value grows with the heap (-Xmx)"
                 : reason;
     }
 

@@ -16,8 +16,8 @@ record RowQuery(String table, List<String> key, String condition) {
 
     /** Returns the query as a person would write it. */
     String text() {
-        return "SELECT * FROM " + SqlNames.quote(table) + (condition.isEmpty() ? "" : " WHERE " + condition) + " ORDER BY "
-                + keys();
+        return "SELECT * FROM " + SqlNames.quote(table) + (condition.isEmpty() ? "" : " WHERE " + condition)
+                + " ORDER BY " + keys();
     }
 
     /** Returns the query for one page, with a parameter for each value of the key after which it begins. */

@@ -33,7 +33,8 @@ final class Backfill {
             }
             for (String column : table.key()) {
                 if (table.untyped().contains(column)
-                        && exists(statement, "SELECT 1" + from + " WHERE " + Triggers.equalKey(SqlNames.quote(column)))) {
+                        && exists(
+                                statement, "SELECT 1" + from + " WHERE " + Triggers.equalKey(SqlNames.quote(column)))) {
                     throw new UnfitRowsException("the table " + table.name() + " cannot be replicated: "
                             + Triggers.equalKeyMessage(table.name(), column));
                 }

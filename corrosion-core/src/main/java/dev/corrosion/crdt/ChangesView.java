@@ -75,7 +75,8 @@ final class ChangesView {
     }
 
     private static String sentinels(ClockTables clock) {
-        return "SELECT " + SqlNames.literal(clock.table().name()) + ", " + key(clock) + ", " + SqlNames.literal(Change.SENTINEL)
+        return "SELECT " + SqlNames.literal(clock.table().name()) + ", " + key(clock) + ", "
+                + SqlNames.literal(Change.SENTINEL)
                 + ", NULL, r.cl, coalesce(c.version, r.version), " + site("coalesce(c.actor, r.actor)")
                 + ", r.cl, coalesce(c.seq, r.seq - (r.n > 0)), CAST(coalesce(c.ts, r.ts) AS TEXT) FROM " + clock.rows()
                 + " r LEFT JOIN " + clock.cells() + " c ON " + clock.sameKeys("c.", "r.") + " AND c.col = "

@@ -15,11 +15,13 @@ public record RecordCount(long rows, long tombstones) {
 
     public static RecordCount read(Connection connection, ReplicatedTable table) throws SQLException {
         return new RecordCount(
-                PlainSql.number(connection, "SELECT count(*) FROM " + SqlNames.quote(table.name())), tombstones(connection, table));
+                PlainSql.number(connection, "SELECT count(*) FROM " + SqlNames.quote(table.name())),
+                tombstones(connection, table));
     }
 
     /** Counts the tombstones only. */
     public static long tombstones(Connection connection, ReplicatedTable table) throws SQLException {
-        return PlainSql.number(connection, "SELECT count(*) FROM " + ClockTables.rows(table.id()) + " WHERE cl % 2 = 0");
+        return PlainSql.number(
+                connection, "SELECT count(*) FROM " + ClockTables.rows(table.id()) + " WHERE cl % 2 = 0");
     }
 }

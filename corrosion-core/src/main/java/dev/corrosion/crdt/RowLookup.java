@@ -143,10 +143,12 @@ public final class RowLookup implements AutoCloseable {
         if (written.isEmpty() || table.columns().isEmpty()) {
             return;
         }
-        String isKey =
-                table.key().stream().map(column -> SqlNames.quote(column) + " = ?").collect(Collectors.joining(" AND "));
+        String isKey = table.key().stream()
+                .map(column -> SqlNames.quote(column) + " = ?")
+                .collect(Collectors.joining(" AND "));
         try (ResultSet row = query(
-                "SELECT " + Sql.names(table.columns()) + " FROM " + SqlNames.quote(table.name()) + " WHERE " + isKey, key)) {
+                "SELECT " + Sql.names(table.columns()) + " FROM " + SqlNames.quote(table.name()) + " WHERE " + isKey,
+                key)) {
             if (row.next()) {
                 for (int i = 0; i < table.columns().size(); i++) {
                     if (written.contains(table.columnIds().get(i))) {

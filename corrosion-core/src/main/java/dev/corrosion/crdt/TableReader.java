@@ -103,7 +103,8 @@ final class TableReader {
             select.setString(1, table);
             try (ResultSet rows = select.executeQuery()) {
                 while (rows.next()) {
-                    String affinity = Affinity.of(rows.getString(4), rows.getBoolean(5)).name();
+                    String affinity =
+                            Affinity.of(rows.getString(4), rows.getBoolean(5)).name();
                     boolean mayBeRowid = rows.getBoolean(6) && rows.getString(4).equalsIgnoreCase("INTEGER");
                     columns.computeIfAbsent(rows.getString(8), name -> new ArrayList<>())
                             .add(new Column(

@@ -251,9 +251,8 @@ final class Triggers {
 
     private String refuseUnfitKey() {
         String nulls = table.nullableKey().stream()
-                .map(column -> refuse(
-                        SqliteMessages.nullKey(column, table.name()),
-                        "NEW." + quote(column) + " IS NULL"))
+                .map(column ->
+                        refuse(SqliteMessages.nullKey(column, table.name()), "NEW." + quote(column) + " IS NULL"))
                 .collect(Collectors.joining());
         return nulls
                 + table.key().stream()

@@ -3,7 +3,7 @@ package dev.corrosion.node;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.SchemaPlan;
-import dev.corrosion.node.members.SeedRegistry;
+import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.schema.SchemaMigration;

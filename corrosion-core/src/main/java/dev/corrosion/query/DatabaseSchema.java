@@ -60,7 +60,8 @@ final class DatabaseSchema {
                     statement.executeQuery("SELECT type, name, tbl_name, rootpage, sql FROM sqlite_schema")) {
                 while (rows.next()) {
                     if (rows.getString(1).equals("view")) {
-                        catalog.views.put(SqlNames.lower(rows.getString(2)), Objects.requireNonNullElse(rows.getString(5), ""));
+                        catalog.views.put(
+                                SqlNames.lower(rows.getString(2)), Objects.requireNonNullElse(rows.getString(5), ""));
                     } else if (rows.getLong(4) > 0) {
                         catalog.owners.put(rows.getLong(4), SqlNames.lower(rows.getString(3)));
                     }

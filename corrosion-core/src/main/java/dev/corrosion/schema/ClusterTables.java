@@ -93,8 +93,10 @@ public final class ClusterTables {
     }
 
     static void createTable(Connection connection) throws SQLException {
-        PlainSql.execute(connection, "CREATE TABLE IF NOT EXISTS " + TABLE
-                    + " (id INTEGER PRIMARY KEY, declaration BLOB NOT NULL, own INTEGER NOT NULL)");
+        PlainSql.execute(
+                connection,
+                "CREATE TABLE IF NOT EXISTS " + TABLE
+                        + " (id INTEGER PRIMARY KEY, declaration BLOB NOT NULL, own INTEGER NOT NULL)");
     }
 
     /** Reads them from a database to which a schema has been applied. */

@@ -73,8 +73,10 @@ public final class DatabaseLock implements AutoCloseable {
             throw e;
         }
         lock.close();
-        throw new OpeningException(Reason.DATABASE_IN_USE, "the database " + database
-                + " is open in another node or process; configure a separate file for" + " each node");
+        throw new OpeningException(
+                Reason.DATABASE_IN_USE,
+                "the database " + database + " is open in another node or process; configure a separate file for"
+                        + " each node");
     }
 
     /**

@@ -211,7 +211,8 @@ final class ConformanceSite implements AutoCloseable {
     static List<String> rows(Connection connection, String table, List<String> names) throws SQLException {
         List<String> rows = new ArrayList<>();
         try (Statement statement = connection.createStatement();
-                ResultSet all = statement.executeQuery("SELECT " + Sql.names(names) + " FROM " + SqlNames.quote(table))) {
+                ResultSet all =
+                        statement.executeQuery("SELECT " + Sql.names(names) + " FROM " + SqlNames.quote(table))) {
             while (all.next()) {
                 List<@Nullable Object> row = new ArrayList<>();
                 for (int i = 1; i <= names.size(); i++) {

@@ -124,7 +124,8 @@ record ModelTable(
             sql += ", gen AS (typeof(" + SqlNames.quote(columns.get(0).name()) + ")) "
                     + (withoutRowid ? "VIRTUAL" : "STORED");
         }
-        String primary = key.stream().map(column -> SqlNames.quote(column.name())).collect(Collectors.joining(", "));
+        String primary =
+                key.stream().map(column -> SqlNames.quote(column.name())).collect(Collectors.joining(", "));
         return "CREATE TABLE " + SqlNames.quote(name) + " (" + sql + ", PRIMARY KEY (" + primary + "))"
                 + (withoutRowid ? " WITHOUT ROWID" : "");
     }

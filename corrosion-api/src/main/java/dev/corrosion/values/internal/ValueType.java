@@ -53,7 +53,10 @@ import org.jspecify.annotations.Nullable;
  * @param reader converts from these; null if the table cannot read the type
  */
 public record ValueType(
-        Class<?> type, Kind kind, Function<Object, Object> writer, @Nullable Function<Object, ?> reader) {
+        Class<?> type,
+        Kind kind,
+        Function<Object, Object> writer,
+        @Nullable Function<Object, ?> reader) {
 
     /** Group of types that frameworks treat alike. */
     public enum Kind {
@@ -80,10 +83,14 @@ public record ValueType(
             row(String.class, Kind.BASIC, text -> text, Readers::text),
             row(byte[].class, Kind.BASIC, bytes -> bytes, Readers::bytes),
             row(Boolean.class, Kind.BASIC, flag -> flag ? 1L : 0L, Readers::flag),
-            row(Long.class, Kind.BASIC, number -> number, value -> integer(value).longValueExact()),
-            row(Integer.class, Kind.BASIC, Number::longValue, value -> integer(value).intValueExact()),
-            row(Short.class, Kind.BASIC, Number::longValue, value -> integer(value).shortValueExact()),
-            row(Byte.class, Kind.BASIC, Number::longValue, value -> integer(value).byteValueExact()),
+            row(Long.class, Kind.BASIC, number -> number, value -> integer(value)
+                    .longValueExact()),
+            row(Integer.class, Kind.BASIC, Number::longValue, value -> integer(value)
+                    .intValueExact()),
+            row(Short.class, Kind.BASIC, Number::longValue, value -> integer(value)
+                    .shortValueExact()),
+            row(Byte.class, Kind.BASIC, Number::longValue, value -> integer(value)
+                    .byteValueExact()),
             row(Double.class, Kind.BASIC, Writers::real, Readers::real),
             row(Float.class, Kind.BASIC, Writers::real, value -> (float) Readers.real(value)),
             row(Enum.class, Kind.BASIC, constant -> constant.name(), null),
@@ -97,7 +104,8 @@ public record ValueType(
             asText(ZonedDateTime.class, Kind.TIME, Readers::zoned),
             asText(OffsetDateTime.class, Kind.TIME, value -> zoned(value).toOffsetDateTime()),
             asText(LocalDateTime.class, Kind.TIME, value -> local(value, ZoneId.systemDefault())),
-            asText(LocalDate.class, Kind.TIME, value -> local(value, ZoneId.systemDefault()).toLocalDate()),
+            asText(LocalDate.class, Kind.TIME, value -> local(value, ZoneId.systemDefault())
+                    .toLocalDate()),
             asText(LocalTime.class, Kind.TIME, value -> Readers.timeOfDay(value, ZoneId.systemDefault())),
             asText(OffsetTime.class, Kind.TIME, value -> OffsetTime.parse(text(value))),
             asText(Year.class, Kind.TIME, value -> Year.of(integer(value).intValueExact())),

@@ -18,6 +18,7 @@ public final class Writers {
 
     private Writers() {}
 
+    @SuppressWarnings("DoNotCallSuggester") // the table calls it
     static Object unsupported(Object value) {
         throw new IllegalArgumentException(
                 "SQLite cannot store a " + value.getClass().getName() + "; convert it to a String, a number or byte[]");

@@ -42,8 +42,8 @@ final class RollingCluster extends ProcessGroup {
     private void openCaller(boolean retry) throws IOException {
         int index = callers.size();
         callers.add(process("caller-" + index, index, RollingCaller.COMMAND));
-        String address = callers.get(index)
-                .ask(String.join(" ", "open", "" + index, secret(), "" + retry, bootstrap), PATIENCE);
+        String address =
+                callers.get(index).ask(String.join(" ", "open", "" + index, secret(), "" + retry, bootstrap), PATIENCE);
         bootstrap = bootstrap.isEmpty() ? address : bootstrap;
     }
 

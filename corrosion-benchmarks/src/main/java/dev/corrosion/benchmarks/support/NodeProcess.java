@@ -64,8 +64,8 @@ public final class NodeProcess implements AutoCloseable {
      *
      * @param program arguments of {@code java} that name the program
      */
-    static NodeProcess start(
-            int index, Path directory, List<String> jvm, List<String> program, String subCommand) throws IOException {
+    static NodeProcess start(int index, Path directory, List<String> jvm, List<String> program, String subCommand)
+            throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(jvm);

@@ -107,7 +107,8 @@ public class ProcessGroup implements AutoCloseable {
 
     /** Sends a request to all nodes but one concurrently and returns their responses. */
     public List<String> askOthers(int node, IntFunction<String> question) {
-        return askEach(nodes.values().stream().filter(other -> other.index() != node).toList(), question, patience);
+        return askEach(
+                nodes.values().stream().filter(other -> other.index() != node).toList(), question, patience);
     }
 
     private static List<String> askEach(Collection<NodeProcess> asked, IntFunction<String> question, Duration timeout) {

@@ -26,7 +26,7 @@ class DiscoveryBenchmarkTest {
                 new PrintStream(err, true, StandardCharsets.UTF_8));
     }
 
-    @Tag("long")
+    @Tag("benchmark")
     @Test
     void measuresChangesOfOtherProcesses() throws Exception {
         assertThat(run("--nodes", "3", "--rounds", "6", "--kills", "1", "--instances", "300", "--idle", "1"))

@@ -28,7 +28,11 @@ public final class BoundQuery {
         this.values = values;
     }
 
-    /** @throws RefusedException if the values do not match the parameters of the statement */
+    /**
+     * Matches the values of a statement with its parameters.
+     *
+     * @throws RefusedException if the values do not match the parameters of the statement
+     */
     public static BoundQuery of(Statement statement) {
         List<SqlToken> parameters;
         try {
@@ -97,7 +101,7 @@ public final class BoundQuery {
         return values;
     }
 
-    /** @param prefix inserted before the SQL */
+    /** Prepares the query with a prefix before its SQL, and binds the values. */
     public PreparedStatement prepare(Connection connection, String prefix) throws SQLException {
         PreparedStatement prepared = connection.prepareStatement(prefix + sql);
         for (int i = 0; i < values.size(); i++) {

@@ -25,7 +25,7 @@ public final class WriteAccess {
         this.tokens = tokens;
     }
 
-    /** @throws RefusedException if the client does not have access */
+    /** Throws a {@link RefusedException} unless the caller may write to the table of the statement. */
     public static void require(Caller caller, Statement statement) {
         if (caller.isLimited()) {
             caller.requireTable(new WriteAccess(tokenize(statement)).target(caller));

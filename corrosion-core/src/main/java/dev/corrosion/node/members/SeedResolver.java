@@ -3,6 +3,7 @@ package dev.corrosion.node.members;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
+import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.protocol.MemberRecord;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

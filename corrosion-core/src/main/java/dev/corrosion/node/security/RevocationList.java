@@ -36,14 +36,17 @@ public final class RevocationList {
         try {
             Revocations revoked = Revocations.parse(entries);
             if (revoked.actors().contains(self)) {
-                throw new OpeningException(Reason.CERTIFICATES, "this node itself, actor " + self
-                        + ", has been revoked (corrosion.security.revoked) and is excluded from the cluster."
-                        + " Start it with an empty data directory and new certificates, or remove it from the list");
+                throw new OpeningException(
+                        Reason.CERTIFICATES,
+                        "this node itself, actor " + self
+                                + ", has been revoked (corrosion.security.revoked) and is excluded from the cluster."
+                                + " Start it with an empty data directory and new certificates, or remove it from the list");
             }
             return revoked;
         } catch (IllegalArgumentException e) {
             throw new OpeningException(
-                    Reason.CERTIFICATES, "the revocation list (corrosion.security.revoked" + (file == null ? "" : " and " + file)
+                    Reason.CERTIFICATES,
+                    "the revocation list (corrosion.security.revoked" + (file == null ? "" : " and " + file)
                             + ") is invalid: " + e.getMessage(),
                     e);
         }

@@ -52,10 +52,14 @@ public final class NetworkAddress {
                         .ip();
             }
         }
-        throw new OpeningException(Reason.NO_ADDRESS_IN_NETWORK, "this machine has no address in the networks of the cluster, "
-                + text(networks) + "; its addresses are "
-                + all.stream().map(candidate -> candidate.ip().getHostAddress()).collect(Collectors.joining(", "))
-                + ": correct corrosion.cluster.network, or set corrosion.cluster.host");
+        throw new OpeningException(
+                Reason.NO_ADDRESS_IN_NETWORK,
+                "this machine has no address in the networks of the cluster, "
+                        + text(networks) + "; its addresses are "
+                        + all.stream()
+                                .map(candidate -> candidate.ip().getHostAddress())
+                                .collect(Collectors.joining(", "))
+                        + ": correct corrosion.cluster.network, or set corrosion.cluster.host");
     }
 
     private static String text(List<IpNetwork> networks) {

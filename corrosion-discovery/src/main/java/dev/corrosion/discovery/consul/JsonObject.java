@@ -78,9 +78,7 @@ final class JsonObject {
         if (value instanceof List<?> list) {
             return list.isEmpty();
         }
-        return value.equals("")
-                || value.equals(false)
-                || (value instanceof Number number && number.doubleValue() == 0);
+        return value.equals("") || value.equals(false) || (value instanceof Number number && number.doubleValue() == 0);
     }
 
     @Nullable String text(String field) {

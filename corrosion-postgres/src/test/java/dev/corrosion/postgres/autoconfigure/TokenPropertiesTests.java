@@ -23,12 +23,13 @@ class TokenPropertiesTests {
 
     @Test
     void grantsWhatTheHttpApiGrants() {
-        List<Token> expected = Binder.get(environment)
-                .bindOrCreate("corrosion.http", CorrosionHttpProperties.class)
-                .accessTokens()
-                .stream()
-                .map(t -> new Token(t.name(), t.secret(), Scope.convert(t.scopes(), Scope.class), t.tables()))
-                .toList();
+        List<Token> expected =
+                Binder.get(environment)
+                        .bindOrCreate("corrosion.http", CorrosionHttpProperties.class)
+                        .accessTokens()
+                        .stream()
+                        .map(t -> new Token(t.name(), t.secret(), Scope.convert(t.scopes(), Scope.class), t.tables()))
+                        .toList();
 
         assertThat(TokenProperties.bind(environment)).hasSize(2).isEqualTo(expected);
         assertThat(TokenProperties.bind(new MockEnvironment())).isEmpty();

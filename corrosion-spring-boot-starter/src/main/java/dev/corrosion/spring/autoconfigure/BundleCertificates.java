@@ -31,14 +31,18 @@ final class BundleCertificates implements CertificateSource {
     BundleCertificates(String name, @Nullable SslBundles bundles) {
         this.name = name;
         if (bundles == null) {
-            throw new OpeningException(Reason.CERTIFICATES, "Cannot use the SSL bundle '" + name
-                    + "' (corrosion.security.bundle) because SslAutoConfiguration is" + " excluded; include it again");
+            throw new OpeningException(
+                    Reason.CERTIFICATES,
+                    "Cannot use the SSL bundle '" + name
+                            + "' (corrosion.security.bundle) because SslAutoConfiguration is"
+                            + " excluded; include it again");
         }
         try {
             this.bundle = bundles.getBundle(name);
         } catch (NoSuchSslBundleException e) {
             throw new OpeningException(
-                    Reason.CERTIFICATES, "SSL bundle '" + name
+                    Reason.CERTIFICATES,
+                    "SSL bundle '" + name
                             + "' (corrosion.security.bundle) does not exist; define spring.ssl.bundle.pem." + name
                             + ".* or use one of " + bundles.getBundleNames(),
                     e);

@@ -152,6 +152,7 @@ public final class CorrosionAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean({Corrosion.class, CorrosionOpener.class})
     DevelopmentMode corrosionOpener(Environment environment) {
+        OnLocalNodeCondition.requireNode();
         return new DevelopmentMode(Binder.get(environment));
     }
 

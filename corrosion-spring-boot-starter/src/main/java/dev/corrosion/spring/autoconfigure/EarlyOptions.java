@@ -72,6 +72,7 @@ public final class EarlyOptions {
                 || properties.security().bundle() != null) {
             return List.of();
         }
+        OnLocalNodeCondition.requireNode();
         return new DevelopmentMode(binder)
                 .databases(OptionsFactory.location(properties).build());
     }

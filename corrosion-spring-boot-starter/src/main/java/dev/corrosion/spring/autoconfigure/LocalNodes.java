@@ -1,6 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.node.members.SeedRegistry;
+import dev.corrosion.internal.SeedRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.CorrosionException;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
@@ -7,6 +8,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.ClassUtils;
 
 /** Condition of {@link ConditionalOnLocalNode}. */
 final class OnLocalNodeCondition extends SpringBootCondition {
@@ -17,6 +19,17 @@ final class OnLocalNodeCondition extends SpringBootCondition {
     static boolean usesAgent(Environment environment) {
         return TestIsolation.of(environment).filter(TestIsolation::isInMemory).isEmpty()
                 && EarlyAgent.isUsed(Binder.get(environment));
+    }
+
+    /** Requires the implementation of a node, which the starter for clients does not bring. */
+    static void requireNode() {
+        if (!ClassUtils.isPresent("dev.corrosion.node.NodeProvider", OnLocalNodeCondition.class.getClassLoader())) {
+            throw new CorrosionException(
+                    "This application cannot run a node, because corrosion-core is not on its class"
+                            + " path. Set " + PROPERTY
+                            + " to the URL of an agent, such as http://127.0.0.1:8788. Tests get a private"
+                            + " node instead: add corrosion-spring-boot-starter-test with the scope test");
+        }
     }
 
     @Override

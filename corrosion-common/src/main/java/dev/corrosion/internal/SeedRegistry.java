@@ -1,4 +1,4 @@
-package dev.corrosion.node.members;
+package dev.corrosion.internal;
 
 import java.net.InetSocketAddress;
 import java.util.List;
