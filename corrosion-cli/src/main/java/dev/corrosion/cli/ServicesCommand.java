@@ -30,7 +30,7 @@ final class ServicesCommand extends ListCommand {
                 trim(CASE WHEN s.status = 'UP' THEN '' ELSE s.status || ' ' || s.status_detail END
                     || coalesce((SELECT ' ' || group_concat(check_id || ' ' || lower(status)
                         || iif(output = '', '', ': ' || substr(output, 1, 256)), ', ') FROM checks c
-                        WHERE c.instance_id = s.instance_id AND c.status <> 'PASSING'), '')) AS reason,
+                        WHERE c.instance_id = s.instance_id AND upper(c.status) <> 'PASSING'), '')) AS reason,
                 s.zone, s.version, (SELECT coalesce(group_concat(value, ','), '') FROM json_each(s.tags)) AS tags,
                 coalesce((SELECT name FROM machines m WHERE m.node_id = s.node_id), s.node_id) AS node,
                 %s

@@ -32,6 +32,9 @@ public final class CatalogTables {
     /** Start of {@code status_detail} if an instance is DOWN only by its health indicators; see {@link Standing#KEPT}. */
     public static final String UNHEALTHY = "unhealthy: ";
 
+    /** SQL condition for {@code checks c} that fail. Any program may write a status, so unknown ones count as critical. */
+    public static final String CRITICAL = "upper(c.status) NOT IN ('PASSING', 'WARNING')";
+
     /** SQL condition for rows whose status allows calls, at least as a last resort. */
     static final String SERVING = "(status = 'UP' OR status = 'DOWN' AND status_detail GLOB '" + UNHEALTHY + "*')";
 
@@ -92,7 +95,8 @@ public final class CatalogTables {
      * window function partitioned by service with BINARY collation: only then does SQLite push a condition on the
      * service down, instead of reading all services.
      */
-    private static final String VIEWS = String.format(Locale.ROOT, """
+    private static final String VIEWS =
+            String.format(Locale.ROOT, """
             CREATE VIEW service_nodes AS
                 SELECT id AS node_id, started_at, state, CASE
                     WHEN state = 'ALIVE' THEN 0
@@ -111,7 +115,7 @@ public final class CatalogTables {
                     CASE
                     WHEN NOT %2$s THEN 'OUT'
                     WHEN EXISTS (SELECT 1 FROM checks c
-                        WHERE c.instance_id = s.instance_id AND c.status = 'CRITICAL') THEN 'OUT'
+                        WHERE c.instance_id = s.instance_id AND %3$s) THEN 'OUT'
                     WHEN n.node_id IS NULL THEN CASE
                         WHEN s.source = 'client' THEN 'KEPT'
                         WHEN (SELECT count(*) FROM corrosion_members WHERE state IN ('ALIVE', 'SUSPECT')) > 1 THEN 'OUT'
@@ -133,7 +137,7 @@ public final class CatalogTables {
                 FROM (SELECT *, max(standing) FILTER (WHERE callable AND standing <> 'OUT')
                         OVER (PARTITION BY namespace, service COLLATE BINARY) AS best FROM service_instances)
                 WHERE callable AND standing = best;
-            """, NodeAvailability.LOST_TOGETHER_MILLIS, SERVING);
+            """, NodeAvailability.LOST_TOGETHER_MILLIS, SERVING, CRITICAL);
 
     /** Schema to contribute to the node. All NOT NULL columns have a default, as replicated tables require. */
     public static final CorrosionSchema SCHEMA = new CorrosionSchema("corrosion-discovery", TABLES + VIEWS);

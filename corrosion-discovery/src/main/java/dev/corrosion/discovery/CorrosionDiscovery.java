@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -187,6 +188,14 @@ public final class CorrosionDiscovery implements AutoCloseable {
      */
     public Flux<Map<String, CatalogService>> catalogs() {
         return snapshots(Schedulers.boundedElastic()).map(ServiceCatalog::services);
+    }
+
+    /**
+     * Returns what {@link #catalogs} would emit now, without blocking. Is empty while the catalogue lacks the data of the cluster:
+     * while the node is {@linkplain Corrosion#unavailable unavailable}, and afterwards until it has been read.
+     */
+    public Optional<Map<String, CatalogService>> currentCatalog() {
+        return source.isComplete() ? Optional.of(catalog.services()) : Optional.empty();
     }
 
     /**

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.mockito.AdditionalAnswers;
 import org.mockito.Mockito;
 import org.springframework.cloud.client.ServiceInstance;
+import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
 
 @NullUnmarked
@@ -251,6 +252,38 @@ class CorrosionDiscoveryTests {
             synced.set(true);
             assertThat(reactive.join()).hasSize(1);
             assertThat(blocking.get()).hasSize(1);
+        }
+    }
+
+    /** A node that has given up on its seed nodes installs a snapshot when they return. Its subscriptions follow later. */
+    @Test
+    void catalogueFromBeforeASnapshotIsNotCurrent() {
+        AtomicBoolean installing = new AtomicBoolean();
+        Sinks.Empty<Void> subscriptionsFollow = Sinks.empty();
+        Corrosion late = Mockito.mock(Corrosion.class, AdditionalAnswers.delegatesTo(localNode));
+        Mockito.doAnswer(call -> installing.get() ? Optional.of("it is installing a snapshot") : Optional.empty())
+                .when(late)
+                .unavailable();
+        Mockito.doAnswer(call -> localNode
+                        .subscribe(call.getArgument(0), call.getArgument(1))
+                        .delaySubscription(subscriptionsFollow.asMono()))
+                .when(late)
+                .subscribe(Mockito.any(Statement.class), Mockito.any());
+        try (CorrosionDiscovery discovery = new CorrosionDiscovery(late, liveStreams)) {
+            assertThat(discovery.currentCatalog().orElseThrow()).containsKey("orders");
+
+            installing.set(true);
+            cluster.write(ServiceRows.instance(thirdNode, "mail", "mail:1", 25));
+            await().untilAsserted(() -> assertThatThrownBy(discovery::probe).hasMessageContaining("installing"));
+            installing.set(false);
+            assertThat(discovery.currentCatalog()).isEmpty();
+            assertThatThrownBy(discovery::probe).hasMessageContaining("it has not been read yet");
+            assertThat(discovery.instances("orders")).hasSize(1);
+
+            subscriptionsFollow.tryEmitEmpty().orThrow();
+            assertThat(await().until(discovery::currentCatalog, Optional::isPresent)
+                            .orElseThrow())
+                    .containsKey("mail");
         }
     }
 }

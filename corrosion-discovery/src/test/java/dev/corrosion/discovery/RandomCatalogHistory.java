@@ -130,7 +130,7 @@ public final class RandomCatalogHistory {
                                 + " ON CONFLICT DO UPDATE SET status = excluded.status, output = excluded.output",
                         instance,
                         name,
-                        anyOf("PASSING", "PASSING", "WARNING", "CRITICAL"),
+                        anyOf("PASSING", "PASSING", "passing", "WARNING", "Warning", "CRITICAL", "critical", ""),
                         anyOf("", "refused", "\"Zürich\"\n", new byte[] {65}));
     }
 

@@ -14,7 +14,7 @@ public final class CallReason {
             s.node_started < n.started_at AS outdated,
             (SELECT substr(group_concat(c.check_id || ': ' || coalesce(nullif(substr(c.output, 1, 256), ''),
                 'critical, without any output so far'), '; '), 1, 1000) FROM checks c
-                WHERE c.instance_id = s.instance_id AND c.status = 'CRITICAL') AS critical""";
+                WHERE c.instance_id = s.instance_id AND upper(c.status) NOT IN ('PASSING', 'WARNING')) AS critical""";
 
     private CallReason() {}
 

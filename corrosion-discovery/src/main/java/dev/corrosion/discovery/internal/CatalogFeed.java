@@ -3,6 +3,7 @@ package dev.corrosion.discovery.internal;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
+import dev.corrosion.discovery.CatalogTables;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -30,12 +31,12 @@ final class CatalogFeed {
 
     private static final String OF_NAMESPACE = select(COLUMNS)
             + ", count(c.check_id) AS critical"
-            + " FROM services s LEFT JOIN checks c ON c.instance_id = s.instance_id AND c.status = 'CRITICAL'"
+            + " FROM services s LEFT JOIN checks c ON c.instance_id = s.instance_id AND " + CatalogTables.CRITICAL
             + " WHERE s.namespace = ? GROUP BY s.instance_id";
 
     /** Without this order of the checks, the whole query would run after each change. */
     private static final String COMPLETE = select(COLUMNS + ", namespace, registered_at, updated_at")
-            + ", count(CASE c.status WHEN 'CRITICAL' THEN 1 END) AS critical,"
+            + ", count(CASE WHEN " + CatalogTables.CRITICAL + " THEN 1 END) AS critical,"
             + " json_group_array(" + EntityMapper.CHECK + " ORDER BY " + EntityMapper.CHECK + ")"
             + " FILTER (WHERE c.check_id IS NOT NULL) AS checks"
             + " FROM services s LEFT JOIN checks c ON c.instance_id = s.instance_id GROUP BY s.instance_id";
@@ -68,7 +69,7 @@ final class CatalogFeed {
                 .collect(Collectors.joining(", ", "SELECT s.instance_id, ", ""));
     }
 
-    boolean isComplete() {
+    boolean hasAllNamespaces() {
         return namespace == null;
     }
 

@@ -43,8 +43,17 @@ public final class CatalogView implements CatalogSource {
 
     /** Returns those instances of all services in a namespace whose rows meet a condition, sorted by ID. */
     public List<Instance> instancesWhere(String namespace, Predicate<CatalogRow> condition) {
+        return sorted(catalog.namespace(namespace).services().values(), condition);
+    }
+
+    /** Returns the instances of the services with one of some {@linkplain ServiceName#normalize normalized names}, sorted by ID. */
+    public List<Instance> instancesOf(String namespace, Set<String> names) {
+        return sorted(names.stream().map(catalog.namespace(namespace)::service).toList(), row -> true);
+    }
+
+    private List<Instance> sorted(Iterable<Catalog.Service> services, Predicate<CatalogRow> condition) {
         List<Choice> all = new ArrayList<>();
-        catalog.namespace(namespace).services().values().forEach(service -> choose(service, condition, all));
+        services.forEach(service -> choose(service, condition, all));
         all.sort(Comparator.comparing(choice -> choice.row().id()));
         return instances(all);
     }

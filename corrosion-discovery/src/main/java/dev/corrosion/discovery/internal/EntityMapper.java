@@ -3,6 +3,7 @@ package dev.corrosion.discovery.internal;
 import static dev.corrosion.discovery.internal.CatalogRow.text;
 
 import dev.corrosion.Row;
+import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.consul.CatalogEntities.Check;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
@@ -12,7 +13,6 @@ import dev.corrosion.spring.StandardJsonParser;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -33,9 +33,9 @@ public final class EntityMapper {
             m.zone AS node_zone, m.version AS node_version, m.metadata AS node_metadata, m.updated_at AS node_changed""";
 
     /** An element of the column {@code checks} of an instance, from {@code checks c}. JSON cannot hold a BLOB. */
-    public static final String CHECK = """
-            json_array(CAST(c.check_id AS TEXT), CAST(c.kind AS TEXT), CAST(c.status AS TEXT), CAST(c.output AS TEXT),
-                CAST(c.definition AS TEXT))""";
+    public static final String CHECK = "json_array(CAST(c.check_id AS TEXT), CAST(c.kind AS TEXT), iif("
+            + CatalogTables.CRITICAL
+            + ", 'critical', lower(c.status)), CAST(c.output AS TEXT), CAST(c.definition AS TEXT))";
 
     private static final JsonParser JSON = StandardJsonParser.INSTANCE;
 
@@ -127,7 +127,7 @@ public final class EntityMapper {
                 id,
                 definition.getOrDefault("name", id),
                 definition.getOrDefault("notes", ""),
-                text.apply(2).toLowerCase(Locale.ROOT),
+                text.apply(2),
                 text.apply(3),
                 text.apply(1),
                 false);

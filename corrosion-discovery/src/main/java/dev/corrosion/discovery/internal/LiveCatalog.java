@@ -30,7 +30,8 @@ public final class LiveCatalog implements AutoCloseable {
     /** Longer than the first node of a cluster looks for others by default. */
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration LOAD_POLL = Duration.ofMillis(20);
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final int POLLS_PER_STATUS = 100;
 
     private static final Logger log = LoggerFactory.getLogger(LiveCatalog.class);
 
@@ -43,6 +44,9 @@ public final class LiveCatalog implements AutoCloseable {
     private volatile boolean closed = true;
     private volatile @Nullable Catalog catalog;
     private volatile @Nullable Throwable failure;
+
+    /** Whether the catalogue has been read since the node was last unavailable. */
+    private volatile boolean complete;
 
     /** Whether the current failure has been logged as a warning. */
     private volatile boolean warned;
@@ -68,15 +72,34 @@ public final class LiveCatalog implements AutoCloseable {
         if (!closed) {
             return;
         }
-        Flux<CatalogFeed.Update> updates = feed.follow(this::onFailure);
-        if (corrosion.unavailable().isEmpty()) {
+        boolean available = corrosion.unavailable().isEmpty();
+        if (available) {
             read();
-        } else {
-            updates = updates.delaySubscription(Flux.interval(LOAD_POLL, Schedulers.boundedElastic())
-                    .filter(tick -> corrosion.unavailable().isEmpty()));
         }
-        subscription = updates.subscribe(this::update);
+        subscription = availability()
+                .startWith(available)
+                .distinctUntilChanged()
+                .<Runnable>switchMap(now -> now
+                        ? feed.follow(this::onFailure).map(update -> () -> update(update))
+                        : Mono.just(() -> complete = false))
+                .subscribe(Runnable::run);
         closed = false;
+    }
+
+    /** Polls until the node is synced. One that has given up on its seed nodes is unavailable again while it installs a snapshot. */
+    private Flux<Boolean> availability() {
+        return Flux.interval(POLL, Schedulers.boundedElastic())
+                .takeWhile(tick -> tick % POLLS_PER_STATUS != 0 || !isSynced())
+                .map(tick -> corrosion.unavailable().isEmpty())
+                .concatWithValues(true);
+    }
+
+    private boolean isSynced() {
+        try {
+            return corrosion.status().activity().sync().synced();
+        } catch (RuntimeException stopped) {
+            return false;
+        }
     }
 
     /** A node with the HTTP API must start even if its catalogue does not fit, so that rows can be deleted through it. */
@@ -84,7 +107,7 @@ public final class LiveCatalog implements AutoCloseable {
         try {
             update(new CatalogFeed.Update(feed.read(), Map.of()));
         } catch (CorrosionException e) {
-            if (!feed.isComplete()) {
+            if (!feed.hasAllNamespaces()) {
                 throw e;
             }
             onFailure(e);
@@ -94,6 +117,11 @@ public final class LiveCatalog implements AutoCloseable {
     /** Returns the latest snapshot, or null if there is none yet. */
     public @Nullable Catalog latest() {
         return catalog;
+    }
+
+    /** Returns whether the listeners have a snapshot with the data of the cluster. */
+    public boolean isComplete() {
+        return complete && corrosion.unavailable().isEmpty();
     }
 
     /**
@@ -110,10 +138,10 @@ public final class LiveCatalog implements AutoCloseable {
         return Objects.requireNonNull(catalog);
     }
 
-    /** Returns why there is no snapshot, or why it is not being updated; null if all is well. */
+    /** Returns why there is no complete snapshot, or why it is not being updated; null if all is well. */
     public @Nullable CorrosionException problem() {
         Throwable cause = closed ? new RowChanges.NodeStoppedException() : failure;
-        if (catalog == null) {
+        if (!isComplete()) {
             return notLoaded();
         }
         return cause == null
@@ -200,6 +228,7 @@ public final class LiveCatalog implements AutoCloseable {
             catalog = update.catalog();
             failure = null;
             listeners.forEach(listener -> tell(listener, update.catalog()));
+            complete = true;
         }
         loaded.tryEmitEmpty();
         applied.advance(update.versions());

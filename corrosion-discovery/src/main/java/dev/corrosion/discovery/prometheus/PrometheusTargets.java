@@ -87,7 +87,10 @@ public final class PrometheusTargets implements ApiExtension {
         CatalogSource source = catalog.get();
         try (LookupMemory.Lease memory = LookupMemory.SHARED.lease()) {
             memory.reserveLarge();
-            byte[] json = memory.encode(LookupMemory.array(targets(source.instances(namespace), wanted)));
+            List<Instance> instances = source instanceof CatalogView view && !names.isEmpty()
+                    ? view.instancesOf(namespace, names)
+                    : source.instances(namespace);
+            byte[] json = memory.encode(LookupMemory.array(targets(instances, wanted)));
             return new ApiResponse(OK, ApiResponse.json(OK, "").headers(), new ApiResponse.Content(json));
         }
     }

@@ -15,8 +15,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.json.JsonParseException;
@@ -44,23 +45,23 @@ public final class CatalogFollower implements AutoCloseable {
                 CASE c.state WHEN 'ALIVE' THEN 0 WHEN 'SUSPECT' THEN 1 ELSE 2 END AS rank
             FROM corrosion_members c LEFT JOIN machines m ON m.node_id = c.id WHERE c.state <> 'LEFT'""");
 
-    private final Corrosion corrosion;
+    private final CorrosionDiscovery discovery;
     private final HostNames hosts;
     private final ZoneUpdater updater;
     private final Disposable.Composite subscriptions = Disposables.composite();
-    private volatile boolean hasServices;
+    private volatile @Nullable Map<String, CatalogService> services;
     private volatile boolean hasNodes;
 
     /** Reads the catalogue and starts to follow its changes. Blocks while SQLite runs the query. */
     public CatalogFollower(Corrosion corrosion, CorrosionDiscovery discovery, ZoneOptions options) {
-        this.corrosion = corrosion;
+        this.discovery = discovery;
         this.hosts = new HostNames(InetAddress::getAllByName, host -> updater().hostChanged(host));
         this.updater = new ZoneUpdater(options, hosts, Clock.systemUTC());
         if (discovery.isLoaded()) {
             updateNodes(corrosion.query(NODES));
-            updateServices(Objects.requireNonNull(discovery.catalogs().blockFirst()));
+            updateServices();
         }
-        follow("services", discovery.catalogs().doOnNext(this::updateServices));
+        follow("services", discovery.catalogs().doOnNext(changed -> updateServices()));
         follow(
                 "nodes",
                 Flux.defer(() -> corrosion.live(NODES))
@@ -84,9 +85,12 @@ public final class CatalogFollower implements AutoCloseable {
                 .subscribe());
     }
 
-    /** Returns whether the zone has the data of the cluster, so that a name that it lacks does not exist. */
-    public boolean isAvailable() {
-        return hasServices && hasNodes && corrosion.unavailable().isEmpty();
+    /**
+     * Returns whether the zone has the data of the cluster, so that a name that it lacks does not exist. First brings it up to date
+     * with the catalogue, so that a client finds what it has just registered.
+     */
+    public boolean refresh() {
+        return hasNodes && updateServices();
     }
 
     /** Returns the latest zone. */
@@ -94,9 +98,20 @@ public final class CatalogFollower implements AutoCloseable {
         return updater.zone();
     }
 
-    private void updateServices(Map<String, CatalogService> services) {
-        updater.services(services);
-        hasServices = true;
+    /** Returns whether the catalogue is complete. */
+    @SuppressWarnings("ReferenceEquality") // an unchanged catalogue is the same object
+    private boolean updateServices() {
+        Optional<Map<String, CatalogService>> current = discovery.currentCatalog();
+        if (current.isPresent() && current.get() != services) {
+            synchronized (this) {
+                current = discovery.currentCatalog(); // another thread may have applied a later one
+                current.ifPresent(now -> {
+                    updater.services(now);
+                    services = now;
+                });
+            }
+        }
+        return current.isPresent();
     }
 
     private void updateNodes(List<Row> rows) {
