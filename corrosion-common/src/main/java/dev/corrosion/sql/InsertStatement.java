@@ -112,11 +112,7 @@ public final class InsertStatement {
 
     /** Records that this node is part of a cluster, or is meant to be. */
     public static void markClustered(Connection connection) throws SQLException {
-        try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO __corrosion_meta (name, value) VALUES (?, 1) ON CONFLICT DO NOTHING")) {
-            insert.setString(1, CLUSTERED);
-            insert.executeUpdate();
-        }
+        PlainSql.update(connection, "INSERT INTO __corrosion_meta (name, value) VALUES (?, 1) ON CONFLICT DO NOTHING", CLUSTERED);
     }
 
     /** Returns whether the node of this database, which may be empty, has had or expected peers. */
@@ -127,10 +123,7 @@ public final class InsertStatement {
     }
 
     private static boolean holds(Connection connection, String condition) throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement("SELECT " + condition);
-                ResultSet row = select.executeQuery()) {
-            return row.next() && row.getBoolean(1);
-        }
+        return PlainSql.number(connection, "SELECT " + condition) != 0;
     }
 
     private static int depthChange(SqlToken token) {
@@ -152,19 +145,8 @@ public final class InsertStatement {
     }
 
     private static List<Column> columns(Connection connection, String table) throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement(
-                "SELECT c.name, c.pk, upper(c.type) = 'INTEGER' AND NOT l.wr, c.hidden FROM pragma_table_xinfo(?1) c"
-                        + " JOIN pragma_table_list(?1) l WHERE l.schema = 'main' AND l.type = 'table'")) {
-            select.setString(1, table);
-            try (ResultSet rows = select.executeQuery()) {
-                List<Column> columns = new ArrayList<>();
-                while (rows.next()) {
-                    columns.add(
-                            new Column(rows.getString(1), rows.getInt(2) > 0, rows.getBoolean(3), rows.getInt(4) > 0));
-                }
-                return columns;
-            }
-        }
+        return PlainSql.list(connection, "SELECT c.name, c.pk, upper(c.type) = 'INTEGER' AND NOT l.wr, c.hidden FROM pragma_table_xinfo(?1) c"
++ " JOIN pragma_table_list(?1) l WHERE l.schema = 'main' AND l.type = 'table'", row -> new Column(row.getString(1), row.getInt(2) > 0, row.getBoolean(3), row.getInt(4) > 0), table);
     }
 
     /** Returns the column that SQLite fills if the statement does not: a primary key of one INTEGER column. */

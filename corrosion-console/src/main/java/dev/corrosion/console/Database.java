@@ -1,5 +1,6 @@
 package dev.corrosion.console;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.Corrosion;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.http.ApiException;
@@ -20,11 +21,6 @@ final class Database {
     /** Maximum duration of a query in seconds. */
     static final int SECONDS = 5;
 
-    /** Converts the current row of a result. */
-    interface Mapping<T> {
-        T map(ResultSet row) throws SQLException;
-    }
-
     private final DataSource source;
 
     Database(Corrosion corrosion) {
@@ -40,7 +36,7 @@ final class Database {
      *
      * @throws ApiException if it fails or takes too long
      */
-    <T> List<T> query(String sql, Mapping<T> mapping, @Nullable Object... parameters) {
+    <T> List<T> query(String sql, PlainSql.Mapping<T> mapping, @Nullable Object... parameters) {
         try {
             return run(sql, mapping, parameters);
         } catch (SQLTimeoutException e) {
@@ -52,7 +48,7 @@ final class Database {
     }
 
     /** @throws SQLTimeoutException if the query takes too long */
-    <T> List<T> run(String sql, Mapping<T> mapping, @Nullable Object... parameters) throws SQLException {
+    <T> List<T> run(String sql, PlainSql.Mapping<T> mapping, @Nullable Object... parameters) throws SQLException {
         try (Connection connection = connect()) {
             connection.setReadOnly(true);
             try (PreparedStatement statement = connection.prepareStatement(sql)) {
@@ -65,7 +61,7 @@ final class Database {
         }
     }
 
-    private static <T> List<T> read(PreparedStatement statement, Mapping<T> mapping) throws SQLException {
+    private static <T> List<T> read(PreparedStatement statement, PlainSql.Mapping<T> mapping) throws SQLException {
         List<T> result = new ArrayList<>();
         try (ResultSet rows = statement.executeQuery()) {
             while (rows.next()) {

@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ledger.Fingerprint;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -86,15 +87,7 @@ public final class ComparedTable {
 
     private static Map<String, Integer> ids(Connection connection, long table) throws SQLException {
         Map<String, Integer> ids = new HashMap<>();
-        try (PreparedStatement select = connection.prepareStatement(
-                "SELECT name, id FROM __corrosion_column WHERE tbl = ? AND name IS NOT NULL")) {
-            select.setLong(1, table);
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    ids.put(rows.getString(1), rows.getInt(2));
-                }
-            }
-        }
+        PlainSql.forEach(connection, "SELECT name, id FROM __corrosion_column WHERE tbl = ? AND name IS NOT NULL", row -> ids.put(row.getString(1), row.getInt(2)), table);
         return ids;
     }
 

@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ActorId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -43,22 +44,13 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
     static long lastVersion(Connection connection) throws SQLException {
         Long noted = InternalTables.meta(connection, VERSION);
         long last = noted == null ? 0 : noted;
-        List<String> clocks = new ArrayList<>();
-        try (Statement statement = connection.createStatement()) {
-            try (ResultSet tables = statement.executeQuery("SELECT id FROM __corrosion_table")) {
-                while (tables.next()) {
-                    clocks.add(ClockTables.rows(tables.getLong(1)));
-                    clocks.add(ClockTables.cells(tables.getLong(1)));
-                }
-            }
-            for (String clock : clocks) {
-                try (ResultSet row = statement.executeQuery("SELECT max(version) FROM " + clock
-                        + " WHERE actor = (SELECT value FROM __corrosion_meta WHERE name = '" + SELF + "')")) {
-                    last = Math.max(last, row.next() ? row.getLong(1) : 0);
-                }
-            }
-        }
-        return last;
+        for (long table : PlainSql.list(connection, "SELECT id FROM __corrosion_table", row -> row.getLong(1))) {
+for (String clock : List.of(ClockTables.rows(table), ClockTables.cells(table))) {
+String select = "SELECT max(version) FROM " + clock + " WHERE actor = (SELECT value FROM __corrosion_meta WHERE name = ?)";
+last = Math.max(last, PlainSql.number(connection, select, SELF));
+}
+}
+return last;
     }
 
     /**
@@ -93,23 +85,13 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
             throw new SQLException("the database has no identity");
         }
         PreviousIdentity previous = new PreviousIdentity(actor(connection, self), lastVersion(connection));
-        try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO __corrosion_actor (actor) VALUES (?) ON CONFLICT DO NOTHING")) {
-            insert.setBytes(1, actor.bytes());
-            insert.executeUpdate();
-        }
-        execute(
+        PlainSql.update(connection, "INSERT INTO __corrosion_actor (actor) VALUES (?) ON CONFLICT DO NOTHING", actor.bytes());
+        PlainSql.execute(
                 connection,
                 "DELETE FROM __corrosion_meta WHERE name IN ('" + RENEW + "', '" + PREVIOUS_ACTOR + "', '"
                         + PREVIOUS_VERSION + "')");
-        try (PreparedStatement select =
-                connection.prepareStatement("SELECT id FROM __corrosion_actor WHERE actor = ?")) {
-            select.setBytes(1, actor.bytes());
-            try (ResultSet row = select.executeQuery()) {
-                row.next();
-                InternalTables.putMeta(connection, SELF, row.getLong(1));
-            }
-        }
+        long number = PlainSql.number(connection, "SELECT id FROM __corrosion_actor WHERE actor = ?", actor.bytes());
+InternalTables.putMeta(connection, SELF, number);
         InternalTables.putMeta(connection, VERSION, version);
         return previous;
     }
@@ -120,7 +102,7 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
     }
 
     static void forgetPrevious(Connection connection) throws SQLException {
-        execute(
+        PlainSql.execute(
                 connection,
                 "DELETE FROM __corrosion_meta WHERE name IN ('" + PREVIOUS_ACTOR + "', '" + PREVIOUS_VERSION + "')");
     }
@@ -130,19 +112,12 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
         InternalTables.putMeta(connection, PREVIOUS_ACTOR, self);
         InternalTables.putMeta(connection, PREVIOUS_VERSION, lastVersion(connection));
         InternalTables.putMeta(connection, VERSION, 0);
-        execute(connection, "DELETE FROM __corrosion_meta WHERE name = '" + RENEW + "'");
+        PlainSql.execute(connection, "DELETE FROM __corrosion_meta WHERE name = '" + RENEW + "'");
     }
 
     private static long insert(Connection connection, ActorId actor) throws SQLException {
-        try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO __corrosion_actor (id, actor) SELECT coalesce(max(id) + 1, 0), ? FROM __corrosion_actor"
-                        + " RETURNING id")) {
-            insert.setBytes(1, actor.bytes());
-            try (ResultSet row = insert.executeQuery()) {
-                row.next();
-                return row.getLong(1);
-            }
-        }
+        return PlainSql.number(connection, "INSERT INTO __corrosion_actor (id, actor) SELECT coalesce(max(id) + 1, 0), ? FROM __corrosion_actor"
++ " RETURNING id", actor.bytes());
     }
 
     private static ActorId actor(Connection connection, long number) throws SQLException {
@@ -152,14 +127,6 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
             try (ResultSet row = select.executeQuery()) {
                 row.next();
                 return ActorId.of(row.getBytes(1));
-            }
-        }
-    }
-
-    private static void execute(Connection connection, String... statements) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            for (String sql : statements) {
-                statement.executeUpdate(sql);
             }
         }
     }

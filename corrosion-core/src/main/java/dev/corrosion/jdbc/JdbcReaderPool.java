@@ -1,9 +1,9 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.store.PausableReaders;
-import dev.corrosion.store.PlainSql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

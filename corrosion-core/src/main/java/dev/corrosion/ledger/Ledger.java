@@ -1,5 +1,6 @@
 package dev.corrosion.ledger;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ActorId;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
@@ -79,21 +80,13 @@ public final class Ledger {
      * that identity. Only the first call for an actor has an effect.
      */
     public static void adopt(Connection connection, ActorId actor, long version) throws SQLException {
-        try (PreparedStatement insert =
-                connection.prepareStatement("INSERT INTO __corrosion_heads VALUES (?, ?) ON CONFLICT DO NOTHING")) {
-            insert.setBytes(1, actor.bytes());
-            insert.setLong(2, version);
-            insert.executeUpdate();
-        }
+        PlainSql.update(connection, "INSERT INTO __corrosion_heads VALUES (?, ?) ON CONFLICT DO NOTHING", actor.bytes(), version);
     }
 
     /** Deletes the entries of an actor that becomes the local one, or is gone. */
     public static void forget(Connection connection, ActorId actor) throws SQLException {
         for (String table : List.of("__corrosion_heads", "__corrosion_gaps", "__corrosion_partial")) {
-            try (PreparedStatement delete = connection.prepareStatement("DELETE FROM " + table + " WHERE actor = ?")) {
-                delete.setBytes(1, actor.bytes());
-                delete.executeUpdate();
-            }
+            PlainSql.update(connection, "DELETE FROM " + table + " WHERE actor = ?", actor.bytes());
         }
     }
 

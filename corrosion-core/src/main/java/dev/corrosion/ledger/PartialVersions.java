@@ -1,5 +1,6 @@
 package dev.corrosion.ledger;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ActorId;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
@@ -26,12 +27,9 @@ public final class PartialVersions {
 
     /** Creates the table if it does not exist. */
     public static void createTable(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.executeUpdate(
-                    "CREATE TABLE IF NOT EXISTS __corrosion_partial"
-                            + "(actor BLOB, version INTEGER, from_seq INTEGER, to_seq INTEGER NOT NULL, last INTEGER NOT NULL,"
-                            + " received_at INTEGER NOT NULL, part BLOB NOT NULL, PRIMARY KEY (actor, version, from_seq, to_seq)) WITHOUT ROWID");
-        }
+        PlainSql.execute(connection, "CREATE TABLE IF NOT EXISTS __corrosion_partial"
++ "(actor BLOB, version INTEGER, from_seq INTEGER, to_seq INTEGER NOT NULL, last INTEGER NOT NULL,"
++ " received_at INTEGER NOT NULL, part BLOB NOT NULL, PRIMARY KEY (actor, version, from_seq, to_seq)) WITHOUT ROWID");
     }
 
     /**
@@ -49,18 +47,9 @@ public final class PartialVersions {
             long receivedAt,
             byte[] part)
             throws SQLException {
-        try (PreparedStatement insert =
-                connection.prepareStatement("INSERT INTO __corrosion_partial VALUES (?, ?, ?, ?, ?, ?, ?)"
-                        + " ON CONFLICT DO UPDATE SET last = excluded.last, part = excluded.part")) {
-            insert.setBytes(1, actor.bytes());
-            insert.setLong(2, version);
-            insert.setLong(3, fromSeq);
-            insert.setLong(4, toSeq);
-            insert.setBoolean(5, last);
-            insert.setLong(6, receivedAt);
-            insert.setBytes(7, part);
-            insert.executeUpdate();
-        }
+        String insert = "INSERT INTO __corrosion_partial VALUES (?, ?, ?, ?, ?, ?, ?)"
++ " ON CONFLICT DO UPDATE SET last = excluded.last, part = excluded.part";
+PlainSql.update(connection, insert, actor.bytes(), version, fromSeq, toSeq, last, receivedAt, part);
     }
 
     /** Returns whether any parts are stored. */
@@ -95,47 +84,25 @@ public final class PartialVersions {
     /** Passes the parts to the consumer, in order, one at a time in memory. */
     public static void read(Connection connection, ActorId actor, long version, PartConsumer consumer)
             throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement(
-                "SELECT part FROM __corrosion_partial" + KEY + " ORDER BY from_seq, to_seq")) {
-            select.setBytes(1, actor.bytes());
-            select.setLong(2, version);
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    consumer.accept(rows.getBytes(1));
-                }
-            }
-        }
+        String select = "SELECT part FROM __corrosion_partial" + KEY + " ORDER BY from_seq, to_seq";
+PlainSql.forEach(connection, select, row -> consumer.accept(row.getBytes(1)), actor.bytes(), version);
     }
 
     /** Deletes all parts of the versions from first to last. */
     public static void remove(Connection connection, ActorId actor, long first, long last) throws SQLException {
-        try (PreparedStatement delete = connection.prepareStatement(
-                "DELETE FROM __corrosion_partial WHERE actor = ? AND version BETWEEN ? AND ?")) {
-            delete.setBytes(1, actor.bytes());
-            delete.setLong(2, first);
-            delete.setLong(3, last);
-            delete.executeUpdate();
-        }
+        String delete = "DELETE FROM __corrosion_partial WHERE actor = ? AND version BETWEEN ? AND ?";
+PlainSql.update(connection, delete, actor.bytes(), first, last);
     }
 
     /** Deletes all parts of all versions; they are fetched again. */
     public static void clear(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.executeUpdate("DELETE FROM __corrosion_partial");
-        }
+        PlainSql.execute(connection, "DELETE FROM __corrosion_partial");
     }
 
     /** Returns the incomplete versions by actor, with the time of their first part in milliseconds since 1970. */
     public static Map<ActorId, SortedMap<Long, Long>> list(Connection connection) throws SQLException {
         Map<ActorId, SortedMap<Long, Long>> versions = new TreeMap<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(
-                        "SELECT actor, version, min(received_at) FROM __corrosion_partial GROUP BY 1, 2")) {
-            while (rows.next()) {
-                versions.computeIfAbsent(ActorId.of(rows.getBytes(1)), id -> new TreeMap<>())
-                        .put(rows.getLong(2), rows.getLong(3));
-            }
-        }
+        PlainSql.forEach(connection, "SELECT actor, version, min(received_at) FROM __corrosion_partial GROUP BY 1, 2", row -> versions.computeIfAbsent(ActorId.of(row.getBytes(1)), id -> new TreeMap<>()).put(row.getLong(2), row.getLong(3)));
         return versions;
     }
 

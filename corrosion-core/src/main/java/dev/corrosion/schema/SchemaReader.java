@@ -1,5 +1,6 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
@@ -9,7 +10,6 @@ import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
-import dev.corrosion.store.PlainSql;
 import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -1,11 +1,11 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.sql.PlainSql;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.store.PlainSql;
 import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;

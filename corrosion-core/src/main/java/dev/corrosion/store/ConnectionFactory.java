@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Synchronous;
 import dev.corrosion.internal.OpeningException;
@@ -136,14 +137,10 @@ final class ConnectionFactory {
      * write.
      */
     private static void requireWal(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            try (ResultSet mode = statement.executeQuery("PRAGMA journal_mode")) {
-                if (!mode.next() || !mode.getString(1).equalsIgnoreCase("wal")) {
-                    throw new SQLException("the file system does not support SQLite's WAL mode; use a local disk");
-                }
-            }
-            statement.execute("SELECT count(*) FROM sqlite_schema");
-        }
+        if (PlainSql.texts(connection, "PRAGMA journal_mode").stream().noneMatch("wal"::equalsIgnoreCase)) {
+throw new SQLException("the file system does not support SQLite's WAL mode; use a local disk");
+}
+PlainSql.execute(connection, "SELECT count(*) FROM sqlite_schema");
     }
 
     /**
@@ -151,19 +148,15 @@ final class ConnectionFactory {
      * another application.
      */
     private static void requireApplicationId(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("PRAGMA application_id")) {
-            int id = row.next() ? row.getInt(1) : 0;
+        long id = PlainSql.number(connection, "PRAGMA application_id");
             if (id != 0 && id != APPLICATION_ID) {
                 throw new SQLException("it belongs to another application, with application_id " + id + "; give the"
                         + " node a file of its own. To replicate this file together with that application, reset"
                         + " the ID with `PRAGMA application_id = 0`");
             }
-            if (id == APPLICATION_ID) {
-                return;
-            }
-        }
-        PlainSql.execute(connection, "PRAGMA application_id = " + APPLICATION_ID);
+            if (id == 0) {
+PlainSql.execute(connection, "PRAGMA application_id = " + APPLICATION_ID);
+}
     }
 
     private static CorrosionException closeAfter(Path file, SQLException e, Connection connection) {

@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.internal.FileMode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -91,13 +92,7 @@ public final class DatabaseBackup {
     }
 
     static List<String> quickCheck(Connection connection) throws SQLException {
-        List<String> damage = new ArrayList<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("PRAGMA quick_check")) {
-            while (rows.next()) {
-                damage.add(rows.getString(1));
-            }
-        }
+        List<String> damage = PlainSql.texts(connection, "PRAGMA quick_check");
         return damage.equals(List.of("ok")) ? List.of() : List.copyOf(damage);
     }
 

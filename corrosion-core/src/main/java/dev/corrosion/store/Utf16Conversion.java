@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.sql.PlainSql;
 import static dev.corrosion.sql.SqlNames.literal;
 import static dev.corrosion.sql.SqlNames.quote;
 

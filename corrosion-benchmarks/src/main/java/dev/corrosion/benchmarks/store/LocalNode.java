@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.store;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
@@ -29,9 +30,7 @@ final class LocalNode implements AutoCloseable {
         Duration timeout = CorrosionOptions.DEFAULT_TIMEOUT;
         database = Database.open(file, new DatabaseOptions(synchronous, timeout, timeout), replica);
         database.write(connection -> {
-                    try (java.sql.Statement statement = connection.createStatement()) {
-                        statement.execute(Subject.CREATE_TABLE);
-                    }
+                    PlainSql.execute(connection, Subject.CREATE_TABLE);
                     replica.adopt(connection, "services");
                     return true;
                 })

@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.store;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.PreparedStatements;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,9 +56,7 @@ class Subject implements AutoCloseable {
     }
 
     final void execute(String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
+        PlainSql.execute(connection, sql);
     }
 
     /** Begins a write transaction. */

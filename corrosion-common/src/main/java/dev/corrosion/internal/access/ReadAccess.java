@@ -1,5 +1,6 @@
 package dev.corrosion.internal.access;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
@@ -120,12 +121,7 @@ public final class ReadAccess {
 
     private static Map<Integer, String> owners(Connection connection) throws SQLException {
         Map<Integer, String> owners = new HashMap<>();
-        try (PreparedStatement select = connection.prepareStatement("SELECT rootpage, tbl_name FROM sqlite_master");
-                ResultSet rows = select.executeQuery()) {
-            while (rows.next()) {
-                owners.put(rows.getInt(1), rows.getString(2));
-            }
-        }
+        PlainSql.forEach(connection, "SELECT rootpage, tbl_name FROM sqlite_master", row -> owners.put(row.getInt(1), row.getString(2)));
         return owners;
     }
 

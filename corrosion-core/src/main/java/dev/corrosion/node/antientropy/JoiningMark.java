@@ -1,5 +1,6 @@
 package dev.corrosion.node.antientropy;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.InsertStatement;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -14,26 +15,16 @@ public final class JoiningMark {
     /** Marks a database that is given seed nodes for the first time. Call it before that is recorded. */
     public static void setIfNew(Connection connection) throws SQLException {
         if (!InsertStatement.isClustered(connection)) {
-            try (PreparedStatement insert = connection.prepareStatement(
-                    "INSERT INTO __corrosion_meta (name, value) VALUES ('joining', 1) ON CONFLICT DO NOTHING")) {
-                insert.executeUpdate();
-            }
+            PlainSql.update(connection, "INSERT INTO __corrosion_meta (name, value) VALUES ('joining', 1) ON CONFLICT DO NOTHING");
         }
     }
 
     public static boolean isSet(Connection connection) throws SQLException {
-        try (PreparedStatement select =
-                        connection.prepareStatement("SELECT 1 FROM __corrosion_meta WHERE name = 'joining'");
-                ResultSet row = select.executeQuery()) {
-            return row.next();
-        }
+        return PlainSql.number(connection, "SELECT 1 FROM __corrosion_meta WHERE name = 'joining'") == 1;
     }
 
     /** Removes the mark, and returns whether there was one. */
     public static boolean clear(Connection connection) throws SQLException {
-        try (PreparedStatement delete =
-                connection.prepareStatement("DELETE FROM __corrosion_meta WHERE name = 'joining'")) {
-            return delete.executeUpdate() > 0;
-        }
+        return PlainSql.update(connection, "DELETE FROM __corrosion_meta WHERE name = 'joining'") > 0;
     }
 }

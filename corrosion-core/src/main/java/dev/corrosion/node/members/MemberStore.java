@@ -1,5 +1,6 @@
 package dev.corrosion.node.members;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.MemberRecord;
@@ -110,29 +111,11 @@ public final class MemberStore {
     }
 
     public static void remove(Connection connection, ActorId id) throws SQLException {
-        try (PreparedStatement delete = connection.prepareStatement("DELETE FROM " + TABLE + " WHERE id = ?")) {
-            delete.setString(1, id.toString());
-            delete.executeUpdate();
-        }
+        PlainSql.update(connection, "DELETE FROM " + TABLE + " WHERE id = ?", id.toString());
     }
 
     public static List<MemberRecord> load(Connection connection) throws SQLException {
-        List<MemberRecord> members = new ArrayList<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(
-                        "SELECT id, name, region, host, port, started_at, incarnation, state FROM " + TABLE)) {
-            while (rows.next()) {
-                members.add(new MemberRecord(
-                        new ActorId(UUID.fromString(rows.getString(1))),
-                        rows.getString(2),
-                        rows.getString(3),
-                        new InetSocketAddress(address(rows.getString(4)), rows.getInt(5)),
-                        rows.getLong(6),
-                        rows.getLong(7),
-                        Member.State.valueOf(rows.getString(8))));
-            }
-        }
-        return members;
+return PlainSql.list(connection, "SELECT id, name, region, host, port, started_at, incarnation, state FROM " + TABLE, row -> new MemberRecord(new ActorId(UUID.fromString(row.getString(1))), row.getString(2), row.getString(3), new InetSocketAddress(address(row.getString(4)), row.getInt(5)), row.getLong(6), row.getLong(7), Member.State.valueOf(row.getString(8))));
     }
 
     private static InetAddress address(String host) throws SQLException {

@@ -1,8 +1,8 @@
 package dev.corrosion.node.snapshot;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.store.Database;
-import dev.corrosion.store.PlainSql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

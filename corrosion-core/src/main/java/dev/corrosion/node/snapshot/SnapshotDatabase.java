@@ -1,5 +1,6 @@
 package dev.corrosion.node.snapshot;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.crdt.PreviousIdentity;
@@ -14,7 +15,6 @@ import dev.corrosion.schema.KeptTables;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.DatabaseBackup;
-import dev.corrosion.store.PlainSql;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -120,16 +120,10 @@ final class SnapshotDatabase implements AutoCloseable {
 
     /** Tables that were rebuilt leave free pages, which would be copied into the database. */
     private static void compact(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            boolean sparse;
-            try (ResultSet row = statement.executeQuery(
-                    "SELECT freelist_count > 64 + page_count / 10 FROM pragma_freelist_count, pragma_page_count")) {
-                sparse = row.next() && row.getBoolean(1);
-            }
-            if (sparse) {
-                statement.execute("VACUUM");
-            }
-        }
+        String sparse = "SELECT freelist_count > 64 + page_count / 10 FROM pragma_freelist_count, pragma_page_count";
+if (PlainSql.number(connection, sparse) != 0) {
+PlainSql.execute(connection, "VACUUM");
+}
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.catalog;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.postgres.catalog.NodeSchema.Column;
 import dev.corrosion.postgres.catalog.NodeSchema.Index;
 import dev.corrosion.postgres.catalog.NodeSchema.IndexColumn;
@@ -53,15 +54,14 @@ final class NodeSchemaReader {
 
     /** Returns a number that changes with the schema. */
     static long version(Connection connection) throws SQLException {
-        return rows(connection, "PRAGMA schema_version", null, row -> row.getLong(1))
-                .get(0);
+        return PlainSql.number(connection, "PRAGMA schema_version");
     }
 
     static NodeSchema read(Connection connection) throws SQLException {
         long version = version(connection); // first: a later change is then found by the next comparison
         NodeSchemaReader reader = new NodeSchemaReader(connection);
         List<Relation> relations = new ArrayList<>();
-        for (Relation found : rows(connection, RELATIONS, null, NodeSchemaReader::relation)) {
+        for (Relation found : PlainSql.list(connection, RELATIONS, NodeSchemaReader::relation)) {
             relations.add(found.view() ? reader.view(found) : reader.table(found));
         }
         return new NodeSchema(version, relations);
@@ -120,10 +120,7 @@ final class NodeSchemaReader {
 
     private List<Column> columns(Relation relation) throws SQLException {
         List<Column> columns = new ArrayList<>();
-        rows(
-                connection,
-                COLUMNS,
-                relation.name(),
+        PlainSql.forEach(connection, COLUMNS,
                 row -> columns.add(new Column(
                         columns.size() + 1,
                         row.getString(1),
@@ -131,31 +128,28 @@ final class NodeSchemaReader {
                         row.getBoolean(3) || row.getInt(5) > 0,
                         row.getString(4),
                         row.getInt(5),
-                        row.getInt(6) != 0)));
+                        row.getInt(6) != 0)), relation.name());
         return columns;
     }
 
     private List<Index> indexes(String table) throws SQLException {
         List<Index> indexes = new ArrayList<>();
-        for (Map.Entry<Index, String> found : rows(
-                connection,
-                INDEXES,
-                table,
+        for (Map.Entry<Index, String> found : PlainSql.list(connection, INDEXES,
                 row -> Map.entry(
                         new Index(row.getString(1), row.getBoolean(2), row.getBoolean(3), List.of(), null),
-                        row.getString(4)))) {
+                        row.getString(4)), table)) {
             Index index = found.getKey();
             IndexText text = IndexText.of(found.getValue());
             List<IndexColumn> columns = new ArrayList<>();
-            rows(connection, INDEX_COLUMNS, index.name(), row -> {
+            PlainSql.Action add = row -> {
                 int number = row.getInt(1) + 1; // -1 is the rowid and -2 an expression
                 String expression =
                         text.columns().size() > columns.size() ? text.columns().get(columns.size()) : "";
-                return columns.add(new IndexColumn(
+                columns.add(new IndexColumn(
                         Math.max(number, 0),
                         number > 0 ? Identifiers.quote(row.getString(2)) : "(" + expression + ")",
-                        row.getBoolean(3)));
-            });
+                        row.getBoolean(3))); };
+PlainSql.forEach(connection, INDEX_COLUMNS, add, index.name());
             indexes.add(new Index(index.name(), index.unique(), index.constraint(), columns, text.condition()));
         }
         return indexes;
@@ -163,7 +157,7 @@ final class NodeSchemaReader {
 
     private List<Reference> references(String table, List<Column> columns) throws SQLException {
         Map<Integer, Reference> references = new TreeMap<>();
-        rows(connection, REFERENCES, table, row -> {
+        PlainSql.Action add = row -> {
             Reference reference = references.get(row.getInt(1));
             if (reference == null) {
                 reference = new Reference(
@@ -178,32 +172,12 @@ final class NodeSchemaReader {
             if (row.getString(4) != null) {
                 reference.foreignColumns().add(row.getString(4));
             }
-            return reference;
-        });
+            };
+PlainSql.forEach(connection, REFERENCES, add, table);
         return List.copyOf(references.values());
     }
 
     private List<Trigger> triggers(String relation) throws SQLException {
-        return rows(connection, TRIGGERS, relation, row -> new Trigger(row.getString(1), row.getString(2)));
-    }
-
-    private interface RowReader<T> {
-        T read(ResultSet row) throws SQLException;
-    }
-
-    private static <T> List<T> rows(Connection connection, String sql, @Nullable String parameter, RowReader<T> reader)
-            throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement(sql)) {
-            if (parameter != null) {
-                select.setString(1, parameter);
-            }
-            List<T> result = new ArrayList<>();
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    result.add(reader.read(rows));
-                }
-            }
-            return result;
-        }
+        return PlainSql.list(connection, TRIGGERS, row -> new Trigger(row.getString(1), row.getString(2)), relation);
     }
 }

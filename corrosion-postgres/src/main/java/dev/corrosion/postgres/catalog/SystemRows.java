@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.catalog;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.postgres.catalog.CatalogObjects.Kind;
 import dev.corrosion.postgres.catalog.CatalogObjects.Signature;
 import dev.corrosion.postgres.type.JsonArray;
@@ -40,10 +41,7 @@ final class SystemRows {
                 settings.add(setting.getKey(), setting.getValue(), setting.getValue());
             }
         }
-        try (PreparedStatement zones = connection.prepareStatement(TIME_ZONES)) {
-            zones.setString(1, JsonArray.write(List.copyOf(new TreeSet<>(ZoneId.getAvailableZoneIds()))));
-            zones.executeUpdate();
-        }
+        PlainSql.update(connection, TIME_ZONES, JsonArray.write(List.copyOf(new TreeSet<>(ZoneId.getAvailableZoneIds()))));
     }
 
     /** The resource has a line for each function: number, name, type of the result and types of the arguments. */
@@ -74,11 +72,6 @@ final class SystemRows {
 
     /** Reads the names of the tables of the catalogue, which SQL has added. */
     static void findTables(Connection connection, CatalogObjects objects) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet tables = statement.executeQuery(TABLES)) {
-            while (tables.next()) {
-                objects.add(Kind.RELATION, tables.getInt(1), tables.getInt(2), tables.getString(3));
-            }
-        }
+        PlainSql.forEach(connection, TABLES, row -> objects.add(Kind.RELATION, row.getInt(1), row.getInt(2), row.getString(3)));
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.postgres.sql.SchemaTables;
 import dev.corrosion.postgres.sql.SqlTranslator;
 import java.sql.Connection;
@@ -41,20 +42,13 @@ final class Translators {
             return last; // another session has checked it meanwhile
         }
         try (Connection connection = database.getConnection()) {
-            long version = schemaVersion(connection);
+            long version = PlainSql.number(connection, "PRAGMA schema_version");
             SqlTranslator translator = last != null && last.schemaVersion() == version
                     ? last.translator()
                     : new SqlTranslator(SchemaTables.read(connection));
             Known checked = new Known(translator, version, now);
             known = checked;
             return checked;
-        }
-    }
-
-    private static long schemaVersion(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet version = statement.executeQuery("PRAGMA schema_version")) {
-            return version.next() ? version.getLong(1) : 0;
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.sql;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.postgres.type.JsonArray;
 import dev.corrosion.postgres.type.PgType;
 import java.sql.Connection;
@@ -52,12 +53,7 @@ public final class SchemaTables implements Tables {
     /** Reads the present schema. */
     public static SchemaTables read(Connection connection) throws SQLException {
         SchemaTables schema = new SchemaTables();
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(COLUMNS)) {
-            while (row.next()) {
-                schema.add(row);
-            }
-        }
+        PlainSql.forEach(connection, COLUMNS, schema::add);
         return schema;
     }
 

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
@@ -64,10 +65,9 @@ public final class EarlyDatabase {
         try (Connection connection = config.createConnection("jdbc:sqlite:" + database.toAbsolutePath());
                 java.sql.Statement statement = connection.createStatement()) {
             statement.execute("PRAGMA query_only = ON");
-            return select(connection, TABLE, List.of(table), row -> row.getInt(1))
-                            .isEmpty()
+            return PlainSql.number(connection, TABLE, table) == 0
                     ? Optional.empty()
-                    : Optional.of(select(connection, query, parameters, reader));
+                    : Optional.of(PlainSql.list(connection, query, reader::read, parameters.toArray()));
         } catch (SQLException e) {
             throw new CorrosionException("Failed to read the database " + database + ": " + e.getMessage(), e);
         }
@@ -95,22 +95,6 @@ public final class EarlyDatabase {
     /** Returns whether ahead-of-time processing is running, in which no file must be created. */
     public static boolean isBuildTime() {
         return SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING);
-    }
-
-    private static <T> List<T> select(Connection connection, String query, List<String> parameters, Reader<T> reader)
-            throws SQLException {
-        List<T> rows = new ArrayList<>();
-        try (PreparedStatement select = connection.prepareStatement(query)) {
-            for (int i = 0; i < parameters.size(); i++) {
-                select.setString(i + 1, parameters.get(i));
-            }
-            try (ResultSet row = select.executeQuery()) {
-                while (row.next()) {
-                    rows.add(reader.read(row));
-                }
-            }
-        }
-        return rows;
     }
 
     /**

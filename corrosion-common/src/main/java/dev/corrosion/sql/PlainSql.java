@@ -1,0 +1,73 @@
+package dev.corrosion.sql;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs the product's own statements, where they are too rare to be kept prepared. */
+public final class PlainSql {
+
+    /** Converts the current row of a result. */
+    public interface Mapping<T> {
+        T map(ResultSet row) throws SQLException;
+    }
+
+    /** Uses the current row of a result. */
+    public interface Action {
+        void accept(ResultSet row) throws SQLException;
+    }
+
+    private PlainSql() {}
+
+    public static void execute(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    /** Returns the number of changed rows. */
+    public static int update(Connection connection, String sql, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            return bind(statement, parameters).executeUpdate();
+        }
+    }
+
+    public static void forEach(Connection connection, String sql, Action action, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql);
+                ResultSet row = bind(statement, parameters).executeQuery()) {
+            while (row.next()) {
+                action.accept(row);
+            }
+        }
+    }
+
+    public static <T> List<T> list(Connection connection, String sql, Mapping<T> mapping, Object... parameters) throws SQLException {
+        List<T> rows = new ArrayList<>();
+        forEach(connection, sql, row -> rows.add(mapping.map(row)), parameters);
+        return rows;
+    }
+
+    /** Returns the first column of the first row, or 0 if there is no row. */
+    public static long number(Connection connection, String sql, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql);
+                ResultSet row = bind(statement, parameters).executeQuery()) {
+            return row.next() ? row.getLong(1) : 0;
+        }
+    }
+
+    /** Returns the first column of all rows. */
+    public static List<String> texts(Connection connection, String sql) throws SQLException {
+        return list(connection, sql, row -> row.getString(1));
+    }
+
+    private static PreparedStatement bind(PreparedStatement statement, Object[] parameters) throws SQLException {
+        for (int i = 0; i < parameters.length; i++) {
+            statement.setObject(i + 1, parameters[i]);
+        }
+        return statement;
+    }
+}
