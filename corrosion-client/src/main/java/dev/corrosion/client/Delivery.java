@@ -1,5 +1,6 @@
 package dev.corrosion.client;
 
+import dev.corrosion.internal.Threads;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Flux;
@@ -15,12 +16,7 @@ final class Delivery {
     /** Number of events of a subscriber that are requested in advance. */
     private static final int PREFETCH = 256;
 
-    private final AtomicInteger number = new AtomicInteger();
-    private final Scheduler scheduler = Schedulers.fromExecutorService(Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "corrosion-client-" + number.incrementAndGet());
-        thread.setDaemon(true);
-        return thread;
-    }));
+    private final Scheduler scheduler = Schedulers.fromExecutorService(Executors.newCachedThreadPool(Threads.numbered("corrosion-client")));
 
     /** For results that replace each other: the agent keeps the latest one until the subscriber is ready. */
     <T> Flux<T> latest(Flux<T> results) {

@@ -1,5 +1,6 @@
 package dev.corrosion.client;
 
+import dev.corrosion.internal.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
@@ -18,9 +19,7 @@ final class Outbox {
     private boolean closed;
 
     void start(OutputStream out, Runnable onEnd) {
-        Thread thread = new Thread(() -> run(out, onEnd), "corrosion-client-sender");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.daemon("corrosion-client-sender", () -> run(out, onEnd)).start();
     }
 
     private void run(OutputStream out, Runnable onEnd) {

@@ -1,5 +1,6 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.internal.Threads;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.store.Database;
 import java.sql.SQLException;
@@ -49,11 +50,7 @@ public final class DataSources implements AutoCloseable {
         // Tasks are only discarded after close(), which has revoked everything.
         this.timer = new ScheduledThreadPoolExecutor(
                 1,
-                task -> {
-                    Thread thread = new Thread(task, "corrosion-jdbc");
-                    thread.setDaemon(true);
-                    return thread;
-                },
+                Threads.named("corrosion-jdbc"),
                 new ThreadPoolExecutor.DiscardPolicy());
         timer.setRemoveOnCancelPolicy(true);
         this.readers = new JdbcReaderPool(() -> database.openReader(JdbcReaderPool.CACHE_KIB), timer);

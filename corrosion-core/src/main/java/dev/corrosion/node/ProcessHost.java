@@ -1,5 +1,6 @@
 package dev.corrosion.node;
 
+import dev.corrosion.internal.Threads;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Synchronous;
@@ -72,13 +73,8 @@ public final class ProcessHost implements Host {
 
     @Override
     public ExecutorService newExecutor(String name, int threads, int queued) {
-        AtomicInteger number = new AtomicInteger();
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(queued), task -> {
-                    Thread thread = new Thread(task, "corrosion-" + name + "-" + number.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(queued), Threads.numbered("corrosion-" + name));
         executor.allowCoreThreadTimeOut(true);
         return executor;
     }

@@ -1,5 +1,6 @@
 package dev.corrosion.subscription;
 
+import dev.corrosion.internal.Threads;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
@@ -283,16 +284,7 @@ public final class Subscriptions implements AutoCloseable {
         closing.tryEmitEmpty();
         List.copyOf(all).forEach(Subscriber::completed);
         executors.forEach(ExecutorService::shutdown);
-        for (ExecutorService executor : executors) {
-            try {
-                if (!executor.awaitTermination(5, TimeUnit.SECONDS)) {
-                    executor.shutdownNow();
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                executor.shutdownNow();
-            }
-        }
+        executors.forEach(executor -> Threads.awaitOrInterrupt(executor, 5));
         journals.close();
     }
 

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.internal.Threads;
 import dev.corrosion.discovery.CorrosionDiscovery.Listening;
 import java.util.HashSet;
 import java.util.List;
@@ -64,11 +65,7 @@ final class InstanceListeners {
         Worker(String serviceId, Consumer<List<ServiceInstance>> listener) {
             this.serviceId = serviceId;
             this.listener = listener;
-            this.thread = Executors.newSingleThreadExecutor(task -> {
-                Thread worker = new Thread(task, "corrosion-discovery-" + serviceId);
-                worker.setDaemon(true);
-                return worker;
-            });
+            this.thread = Executors.newSingleThreadExecutor(Threads.named("corrosion-discovery-" + serviceId));
         }
 
         synchronized void follow(Flux<List<ServiceInstance>> instances) {

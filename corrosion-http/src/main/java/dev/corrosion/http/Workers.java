@@ -1,5 +1,6 @@
 package dev.corrosion.http;
 
+import dev.corrosion.internal.Threads;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -26,13 +27,8 @@ final class Workers implements AutoCloseable {
 
     /** @param requests maximum number of concurrent requests. Each has one task in the pool and may leave another one behind */
     Workers(int requests) {
-        AtomicInteger number = new AtomicInteger();
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(2 * requests), task -> {
-                    Thread thread = new Thread(task, "corrosion-http-" + number.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(2 * requests), Threads.numbered("corrosion-http"));
         pool.allowCoreThreadTimeOut(true);
         this.executor = pool;
         this.scheduler = Schedulers.fromExecutor(pool, true);
@@ -78,13 +74,6 @@ final class Workers implements AutoCloseable {
     @Override
     public void close() {
         executor.shutdown();
-        try {
-            if (!executor.awaitTermination(SHUTDOWN_SECONDS, TimeUnit.SECONDS)) {
-                executor.shutdownNow();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            executor.shutdownNow();
-        }
+        Threads.awaitOrInterrupt(executor, SHUTDOWN_SECONDS);
     }
 }

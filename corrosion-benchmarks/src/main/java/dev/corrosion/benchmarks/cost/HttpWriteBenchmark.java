@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.cost;
 
+import dev.corrosion.internal.Threads;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.ProcessGroup;
@@ -110,9 +111,7 @@ public final class HttpWriteBenchmark {
                 post(node, "subscriptions", "[\"SELECT id, name FROM item\", []]"),
                 HttpResponse.BodyHandlers.ofLines());
         requireSuccess(response);
-        Thread reader = new Thread(() -> read(response.body()), "subscriber-" + node);
-        reader.setDaemon(true);
-        reader.start();
+        Threads.daemon("subscriber-" + node, () -> read(response.body())).start();
     }
 
     private void read(Stream<String> lines) {

@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.propagation;
 
+import dev.corrosion.internal.Threads;
 import dev.corrosion.ActorId;
 import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Corrosion;
@@ -65,9 +66,7 @@ final class Sightings implements AutoCloseable {
     }
 
     private void watch(int origin) {
-        Thread thread = new Thread(() -> await(followed.get(origin), readable.get(origin)), "watch-" + origin);
-        thread.setDaemon(true);
-        thread.start();
+        Threads.daemon("watch-" + origin, () -> await(followed.get(origin), readable.get(origin))).start();
     }
 
     private void await(Followed origin, AtomicLongArray times) {

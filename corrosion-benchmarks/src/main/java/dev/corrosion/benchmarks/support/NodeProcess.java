@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.support;
 
+import dev.corrosion.internal.Threads;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -54,9 +55,7 @@ public final class NodeProcess implements AutoCloseable {
         this.process = process;
         this.log = log;
         this.questions = new BufferedWriter(new OutputStreamWriter(process.getOutputStream(), StandardCharsets.UTF_8));
-        Thread reader = new Thread(this::read, "node-" + index + "-answers");
-        reader.setDaemon(true);
-        reader.start();
+        Threads.daemon("node-" + index + "-answers", this::read).start();
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.corrosion.client.diagnosis;
 
+import dev.corrosion.internal.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,9 +45,7 @@ final class RecentFindings implements Supplier<List<Finding>> {
         if (!reading && (last == null || age().compareTo(interval) >= 0)) {
             awaited = new CompletableFuture<Boolean>()
                     .completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS);
-            Thread thread = new Thread(this::read, "corrosion-diagnosis");
-            thread.setDaemon(true);
-            thread.start();
+            Threads.daemon("corrosion-diagnosis", this::read).start();
             reading = true;
         }
         return awaited;

@@ -1,5 +1,6 @@
 package dev.corrosion.node.runtime;
 
+import dev.corrosion.internal.Threads;
 import dev.corrosion.store.ThreadActivity;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
@@ -18,11 +19,7 @@ public final class ThreadEventLoop implements EventLoop {
     private final ThreadActivity occupation = new ThreadActivity();
 
     public ThreadEventLoop(String name) {
-        executor = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "corrosion-" + name);
-            thread.setDaemon(true);
-            return thread;
-        });
+        executor = new ScheduledThreadPoolExecutor(1, Threads.named("corrosion-" + name));
         executor.setRemoveOnCancelPolicy(true);
     }
 
@@ -58,14 +55,7 @@ public final class ThreadEventLoop implements EventLoop {
 
     @Override
     public void close() {
-        executor.shutdownNow();
-        try {
-            if (!executor.awaitTermination(5, TimeUnit.SECONDS)) {
-                log.warn("The event loop did not stop within 5 s");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.stop(executor, 5, () -> log.warn("The event loop did not stop within 5 s"));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.internal.Threads;
 import dev.corrosion.discovery.ServiceStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,11 +107,7 @@ final class HealthMonitor {
 
     private final class Session {
 
-        private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(THREADS, task -> {
-            Thread thread = new Thread(task, "corrosion-health");
-            thread.setDaemon(true);
-            return thread;
-        });
+        private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(THREADS, Threads.named("corrosion-health"));
 
         /** Futures to complete with the result of the next check. */
         private final Queue<CompletableFuture<HealthReport>> pendingResults = new ConcurrentLinkedQueue<>();

@@ -1,5 +1,6 @@
 package dev.corrosion.dns.catalog;
 
+import dev.corrosion.internal.Threads;
 import dev.corrosion.dns.zone.HostLookup;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -47,11 +48,7 @@ final class HostNames implements HostLookup, AutoCloseable {
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                task -> {
-                    Thread thread = new Thread(task, "corrosion-dns-hosts");
-                    thread.setDaemon(true);
-                    return thread;
-                },
+                Threads.named("corrosion-dns-hosts"),
                 new ThreadPoolExecutor.DiscardPolicy()); // after close()
         threads.allowCoreThreadTimeOut(true);
     }

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.internal.Threads;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,11 +32,7 @@ final class Sessions implements AutoCloseable {
         this.places = new Semaphore(max);
         this.timer = new ScheduledThreadPoolExecutor(
                 1,
-                task -> {
-                    Thread thread = new Thread(task, "corrosion-postgres-timer");
-                    thread.setDaemon(true);
-                    return thread;
-                },
+                Threads.named("corrosion-postgres-timer"),
                 new ThreadPoolExecutor.DiscardPolicy()); // tasks are only discarded after close()
     }
 

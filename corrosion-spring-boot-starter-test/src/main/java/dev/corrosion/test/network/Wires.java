@@ -1,5 +1,6 @@
 package dev.corrosion.test.network;
 
+import dev.corrosion.internal.Threads;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -47,11 +48,7 @@ final class Wires implements AutoCloseable {
 
     Wires(long seed) {
         this.seed = seed;
-        this.thread = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread made = new Thread(task, "corrosion-test-network");
-            made.setDaemon(true);
-            return made;
-        });
+        this.thread = new ScheduledThreadPoolExecutor(1, Threads.named("corrosion-test-network"));
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         thread.setRemoveOnCancelPolicy(true);
     }
@@ -138,13 +135,6 @@ final class Wires implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
-        try {
-            if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                log.warn("The thread of the in-memory network did not stop within {} s", CLOSE_SECONDS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.stop(thread, CLOSE_SECONDS, () -> log.warn("The thread of the in-memory network did not stop within {} s", CLOSE_SECONDS));
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.backup;
 
+import dev.corrosion.internal.Threads;
 import dev.corrosion.Backup;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
@@ -69,11 +70,7 @@ public final class BackupSchedule implements SmartLifecycle {
     @Override
     public void start() {
         directory.create();
-        ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, "corrosion-backup");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(Threads.named("corrosion-backup"));
         executor = started;
         started.execute(this::work);
     }
@@ -186,14 +183,7 @@ public final class BackupSchedule implements SmartLifecycle {
         ScheduledExecutorService current = executor;
         executor = null;
         if (current != null) {
-            current.shutdownNow();
-            try {
-                if (!current.awaitTermination(RETRY.toSeconds(), TimeUnit.SECONDS)) {
-                    log.warn("A backup is still running");
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            Threads.stop(current, RETRY.toSeconds(), () -> log.warn("A backup is still running"));
         }
     }
 

@@ -1,0 +1,57 @@
+package dev.corrosion.internal;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Daemon threads, which do not keep an application from ending. */
+public final class Threads {
+
+    private Threads() {}
+
+    /** Returns a thread that has not been started. */
+    public static Thread daemon(String name, Runnable task) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    public static ThreadFactory named(String name) {
+        return task -> daemon(name, task);
+    }
+
+    /** Returns a factory of threads whose names end in -1, -2 and so on. */
+    public static ThreadFactory numbered(String name) {
+        AtomicInteger number = new AtomicInteger();
+        return task -> daemon(name + "-" + number.incrementAndGet(), task);
+    }
+
+    /** Waits for an executor that has been shut down. Interrupts its tasks if they take longer, or if the caller is interrupted. */
+    public static void awaitOrInterrupt(ExecutorService executor, long seconds) {
+        try {
+            if (!executor.awaitTermination(seconds, TimeUnit.SECONDS)) {
+                executor.shutdownNow();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            executor.shutdownNow();
+        }
+    }
+
+    /**
+     * Interrupts the tasks of an executor and waits for their end.
+     *
+     * @param late runs if they do not end in time
+     */
+    public static void stop(ExecutorService executor, long seconds, Runnable late) {
+        executor.shutdownNow();
+        try {
+            if (!executor.awaitTermination(seconds, TimeUnit.SECONDS)) {
+                late.run();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
