@@ -36,9 +36,4 @@ final class Durations {
         }
         return String.format(Locale.ROOT, "%.1f %sB", size, "KMGT".charAt(unit));
     }
-
-    static String address(InetSocketAddress address) {
-        String host = address.getHostString();
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
-    }
 }

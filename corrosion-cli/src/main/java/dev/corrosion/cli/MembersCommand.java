@@ -1,5 +1,6 @@
 package dev.corrosion.cli;
 
+import dev.corrosion.internal.AddressText;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
@@ -38,7 +39,7 @@ final class MembersCommand extends ListCommand {
                 COLUMNS,
                 status.name(),
                 "alive (this node)",
-                Durations.address(status.address()),
+                AddressText.of(status.address()),
                 "",
                 status.software(),
                 running(status.startedAt()),
@@ -64,7 +65,7 @@ final class MembersCommand extends ListCommand {
                 COLUMNS,
                 member.name(),
                 member.state().name().toLowerCase(Locale.ROOT),
-                Durations.address(address),
+                AddressText.of(address),
                 member.region(),
                 Objects.requireNonNullElse(member.software(), ""),
                 member.isPresent() ? running(member.startedAt()) : "",

@@ -1,5 +1,6 @@
 package dev.corrosion.cli;
 
+import dev.corrosion.internal.AddressText;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
@@ -71,7 +72,7 @@ final class StatusCommand extends AgentCommand {
         long down = status.members().stream()
                 .filter(member -> member.state() == Member.State.DOWN)
                 .count();
-        print("node", status.name() + " (" + status.actorId() + ") at " + Durations.address(status.address()));
+        print("node", status.name() + " (" + status.actorId() + ") at " + AddressText.of(status.address()));
         print(
                 "running",
                 "for " + Durations.text(Duration.between(status.startedAt(), Instant.now())) + ", version "
@@ -118,7 +119,7 @@ final class StatusCommand extends AgentCommand {
         for (Member member : status.members()) {
             if (member.state() != Member.State.LEFT) {
                 String address = agent.getScheme() + "://"
-                        + Durations.address(
+                        + AddressText.of(
                                 new InetSocketAddress(member.address().getAddress(), agent.getPort()));
                 Row row = ask(member, address);
                 rows.add(row);
@@ -145,7 +146,7 @@ final class StatusCommand extends AgentCommand {
         return Row.of(
                 COLUMNS,
                 member.name(),
-                Durations.address(member.address()),
+                AddressText.of(member.address()),
                 "NO ANSWER",
                 "member is " + member.state() + "; " + reason);
     }
@@ -154,6 +155,6 @@ final class StatusCommand extends AgentCommand {
         List<String> details =
                 findings(client, status).stream().map(Finding::text).toList();
         String summary = !works(status) ? "PROBLEM" : details.isEmpty() ? "ok" : "warning";
-        return Row.of(COLUMNS, status.name(), Durations.address(status.address()), summary, String.join("; ", details));
+        return Row.of(COLUMNS, status.name(), AddressText.of(status.address()), summary, String.join("; ", details));
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.console;
 
+import dev.corrosion.internal.AddressText;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
@@ -34,7 +35,7 @@ final class MemberList {
                         member.name(),
                         member.region(),
                         member.software(),
-                        Addresses.text(member.address()),
+                        AddressText.numeric(member.address()),
                         state(member)))
                 .sorted(Comparator.comparing((Member member) -> ORDER.indexOf(member.state()))
                         .thenComparing(Member::name)
@@ -55,7 +56,7 @@ final class MemberList {
                 .with("id", member.id().toString())
                 .with("name", member.name())
                 .with("region", member.region())
-                .with("address", Addresses.text(member.address()))
+                .with("address", AddressText.numeric(member.address()))
                 .with("state", state(member))
                 .with("software", member.software())
                 .with("startedAt", member.startedAt().toString())

@@ -1,5 +1,6 @@
 package dev.corrosion.console;
 
+import dev.corrosion.internal.AddressText;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
@@ -35,7 +36,7 @@ final class NodeView {
         return new Fields()
                 .with("name", status.name())
                 .with("id", status.actorId().toString())
-                .with("address", Addresses.text(status.address()))
+                .with("address", AddressText.numeric(status.address()))
                 .with("software", status.software())
                 .with("startedAt", status.startedAt().toString())
                 .with("security", status.security())

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.internal.AddressText;
 import dev.corrosion.Internal;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -18,7 +19,7 @@ public final class CallableHost {
      *     not call the instance
      */
     public static String check(String host) {
-        String inUri = host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+        String inUri = AddressText.bracketed(host);
         if (!inUri.equals(hostOf("http://" + inUri + ":80/"))) {
             throw new IllegalArgumentException(
                     "Host '" + host + "' is not valid in a URI, so clients could not call it. Use an IP address or a"

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.internal.AddressText;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,7 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
             List<String> tags,
             String status,
             Standing standing) {
-        super(instanceId, serviceId, bracketed(host), port, secure, Map.copyOf(metadata));
+        super(instanceId, serviceId, AddressText.bracketed(host), port, secure, Map.copyOf(metadata));
         this.nodeId = nodeId;
         this.scheme = scheme.isEmpty() ? (secure ? "https" : "http") : scheme;
         this.tags = List.copyOf(tags);
@@ -158,9 +159,5 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
     @Override
     public int hashCode() {
         return Objects.hash(super.hashCode(), nodeId, scheme);
-    }
-
-    private static String bracketed(String host) {
-        return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
     }
 }

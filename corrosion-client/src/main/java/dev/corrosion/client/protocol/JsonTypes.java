@@ -1,5 +1,6 @@
 package dev.corrosion.client.protocol;
 
+import dev.corrosion.internal.AddressText;
 import dev.corrosion.ActorId;
 import dev.corrosion.Row;
 import java.lang.reflect.ParameterizedType;
@@ -34,7 +35,7 @@ final class JsonTypes {
         text(Duration.class, Duration::toString, Duration::parse);
         text(Instant.class, Instant::toString, Instant::parse);
         text(Path.class, Path::toString, Path::of);
-        text(InetSocketAddress.class, SocketAddresses::format, SocketAddresses::parse);
+        text(InetSocketAddress.class, AddressText::of, SocketAddresses::parse);
         KNOWN.put(long.class, new NumberType<>(0L, JsonGenerator::writeNumber, JsonParser::getLongValue));
         KNOWN.put(Long.class, new NumberType<>(null, JsonGenerator::writeNumber, JsonParser::getLongValue));
         KNOWN.put(int.class, new NumberType<>(0, JsonGenerator::writeNumber, JsonParser::getIntValue));

@@ -5,17 +5,12 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
-/** Text form of addresses: {@code host:port} or {@code [ipv6]:port}. */
+/** Parses the text form of addresses: {@code host:port} or {@code [ipv6]:port}. */
 final class SocketAddresses {
 
     private static final Pattern NUMERIC = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*(%\\w+)?");
 
     private SocketAddresses() {}
-
-    static String format(InetSocketAddress address) {
-        String host = address.getHostString();
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
-    }
 
     /** Names are not resolved. */
     static InetSocketAddress parse(String text) {

@@ -1,5 +1,6 @@
 package dev.corrosion.node.members;
 
+import dev.corrosion.internal.AddressText;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.node.runtime.ActiveWarnings;
@@ -214,7 +215,7 @@ final class AddressCheck {
     }
 
     private static String shared(Object one, Object other, InetSocketAddress address) {
-        return one + " and " + other + " both advertise the address " + SeedResolver.text(address)
+        return one + " and " + other + " both advertise the address " + AddressText.numeric(address)
                 + ": set corrosion.cluster.advertised-host on each to its own address";
     }
 
@@ -222,7 +223,7 @@ final class AddressCheck {
         if (claim.member.address().equals(transport.address())) {
             return shared(claim, "this node", transport.address());
         }
-        String told = claim + " advertises the address " + SeedResolver.text(claim.member.address());
+        String told = claim + " advertises the address " + AddressText.numeric(claim.member.address());
         String wanted = ": set corrosion.cluster.advertised-host on it to an address that other machines can reach";
         return contact == Contact.SELF
                 ? told + ", which is also an address of this machine" + wanted

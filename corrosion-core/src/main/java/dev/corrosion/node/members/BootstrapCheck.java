@@ -1,5 +1,6 @@
 package dev.corrosion.node.members;
 
+import dev.corrosion.internal.AddressText;
 import dev.corrosion.node.runtime.ActiveWarnings;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.transport.Contact;
@@ -92,7 +93,7 @@ final class BootstrapCheck {
             warnings.end(this); // all seed addresses belong to this node
         } else if (asked - aloneSince >= PATIENCE) {
             List<String> named = Stream.concat(
-                            silent.stream().map(SeedResolver::text),
+                            silent.stream().map(AddressText::numeric),
                             unknown.stream().map(name -> name + " (the name cannot be resolved)"))
                     .toList();
             warnings.begin(

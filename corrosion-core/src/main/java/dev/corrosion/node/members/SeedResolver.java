@@ -190,12 +190,6 @@ public final class SeedResolver implements AutoCloseable {
         return found.addresses();
     }
 
-    /** Returns the address as written in the configuration. */
-    static String text(InetSocketAddress address) {
-        String host = address.getAddress().getHostAddress();
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
-    }
-
     private static Seed parse(String entry) {
         String host = entry;
         int port = CorrosionOptions.DEFAULT_PORT;

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.internal.AddressText;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
@@ -58,7 +59,7 @@ final class AgentReadEndpoints {
             case "agent/service" -> source -> service(name);
             case "agent/checks" -> checks(parameters);
             // All nodes accept writes. Clients ask for the leader to find out whether writes are possible.
-            case "status/leader" -> source -> address(corrosion.status().address());
+            case "status/leader" -> source -> AddressText.of(corrosion.status().address());
             case "status/peers" -> source -> peers(corrosion.status());
             default -> throw ConsulAgentApi.unsupported(parameters.path());
         };
@@ -113,13 +114,8 @@ final class AgentReadEndpoints {
         return Stream.concat(
                         Stream.of(node.address()),
                         node.members().stream().filter(Member::isPresent).map(Member::address))
-                .map(AgentReadEndpoints::address)
+                .map(AddressText::of)
                 .toList();
-    }
-
-    private static String address(InetSocketAddress address) {
-        String host = address.getHostString();
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 
     private ResponseQuery services(ReadParameters parameters) {

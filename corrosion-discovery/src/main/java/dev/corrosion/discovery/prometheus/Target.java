@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.prometheus;
 
+import dev.corrosion.internal.AddressText;
 import dev.corrosion.discovery.ManagementMetadata;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import java.util.LinkedHashMap;
@@ -29,7 +30,7 @@ record Target(Instance instance, long port) {
     }
 
     String address() {
-        return bracketed(instance.metadata().getOrDefault(ManagementMetadata.ADDRESS, instance.host())) + ":" + port;
+        return AddressText.bracketed(instance.metadata().getOrDefault(ManagementMetadata.ADDRESS, instance.host())) + ":" + port;
     }
 
     /** Returns false if the user has given the port as metadata, and so has asked for the application as a target. */
@@ -87,9 +88,5 @@ record Target(Instance instance, long port) {
             path = StringUtils.trimTrailingCharacter(management, '/') + "/prometheus";
         }
         return path.isEmpty() || path.startsWith("/") ? path : "/" + path;
-    }
-
-    private static String bracketed(String host) {
-        return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.internal.AddressText;
 import dev.corrosion.AcknowledgedWrite;
 import dev.corrosion.Acknowledgement;
 import dev.corrosion.Corrosion;
@@ -312,7 +313,7 @@ final class CatalogWriter {
     }
 
     private static String clusterAddress(NodeStatus status) {
-        return HostAddresses.bracketed(status.address().getHostString()) + ":"
+        return AddressText.bracketed(status.address().getHostString()) + ":"
                 + status.address().getPort();
     }
 }

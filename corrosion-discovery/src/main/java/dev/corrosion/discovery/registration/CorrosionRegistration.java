@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.internal.AddressText;
 import dev.corrosion.discovery.ServiceStatus;
 import java.net.URI;
 import java.util.List;
@@ -82,7 +83,7 @@ public final class CorrosionRegistration implements Registration {
     /** Returns the host name or address; an IPv6 address is in brackets. */
     @Override
     public String getHost() {
-        return HostAddresses.bracketed(address());
+        return AddressText.bracketed(address());
     }
 
     @Override

@@ -58,10 +58,6 @@ final class HostAddresses {
         return scope < 0 ? toText : toText.substring(0, scope);
     }
 
-    static String bracketed(String host) {
-        return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
-    }
-
     static String unbracketed(String host) {
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }

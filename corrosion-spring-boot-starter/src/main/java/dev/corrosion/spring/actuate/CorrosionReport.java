@@ -1,5 +1,6 @@
 package dev.corrosion.spring.actuate;
 
+import dev.corrosion.internal.AddressText;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
@@ -168,7 +169,7 @@ public record CorrosionReport(
                 new Node(
                         status.actorId().toString(),
                         status.name(),
-                        hostAndPort(status.address()),
+                        AddressText.numeric(status.address()),
                         status.startedAt(),
                         status.database().toString(),
                         status.databaseBytes(),
@@ -226,7 +227,7 @@ public record CorrosionReport(
                 member.id().toString(),
                 member.name(),
                 member.region(),
-                hostAndPort(member.address()),
+                AddressText.numeric(member.address()),
                 member.state(),
                 member.incarnation(),
                 member.startedAt(),
@@ -245,12 +246,5 @@ public record CorrosionReport(
                 .map(gap -> gap.first() + "-" + gap.last())
                 .toList();
         return new VersionsView(versions.head(), versions.missing(), gaps, versions.partial());
-    }
-
-    private static String hostAndPort(InetSocketAddress address) {
-        String host = address.isUnresolved()
-                ? address.getHostString()
-                : address.getAddress().getHostAddress();
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 }
