@@ -1,5 +1,6 @@
 package dev.corrosion.console.autoconfigure;
 
+import dev.corrosion.spring.internal.WebSecurity;
 import dev.corrosion.console.ConsoleOptions;
 import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.autoconfigure.CorrosionHttpProperties;
@@ -32,7 +33,7 @@ final class ConsoleSecurity {
             Environment environment,
             boolean secured) {
         List<AccessToken> tokens = http.accessTokens();
-        boolean local = isLoopback(environment.getProperty("server.address"));
+        boolean local = WebSecurity.isLoopback(environment);
         if (!secured && tokens.isEmpty() && !local) {
             throw new ConsoleUnavailableException(
                     "corrosion.console.enabled would show the database to every client of the"
@@ -41,20 +42,5 @@ final class ConsoleSecurity {
                             + "/**, or set server.address=127.0.0.1 to accept local clients only");
         }
         return new ConsoleOptions(properties.normalizedPath(), tokens, local && !secured, properties.allowWrites());
-    }
-
-    /** @param filterChain class of the beans that Spring Security needs */
-    static boolean hasSecurity(ListableBeanFactory beans, String filterChain) {
-        ClassLoader loader = ConsoleSecurity.class.getClassLoader();
-        return ClassUtils.isPresent(filterChain, loader)
-                && beans.getBeanNamesForType(ClassUtils.resolveClassName(filterChain, loader)).length > 0;
-    }
-
-    private static boolean isLoopback(@Nullable String address) {
-        try {
-            return address != null && InetAddress.getByName(address).isLoopbackAddress();
-        } catch (UnknownHostException e) {
-            return false; // the web server fails to start with this address
-        }
     }
 }

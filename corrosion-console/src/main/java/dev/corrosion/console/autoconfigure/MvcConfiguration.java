@@ -1,5 +1,6 @@
 package dev.corrosion.console.autoconfigure;
 
+import dev.corrosion.spring.internal.WebSecurity;
 import dev.corrosion.Corrosion;
 import dev.corrosion.console.Console;
 import dev.corrosion.console.mvc.MvcCsrf;
@@ -31,7 +32,7 @@ class MvcConfiguration {
             CorrosionHttpProperties http,
             ListableBeanFactory beans,
             Environment environment) {
-        boolean secured = ConsoleSecurity.hasSecurity(beans, FILTER_CHAIN);
+        boolean secured = WebSecurity.hasSecurity(beans, FILTER_CHAIN);
         return new Console(corrosion, ConsoleSecurity.inApplication(properties, http, environment, secured));
     }
 
@@ -44,7 +45,7 @@ class MvcConfiguration {
     @Bean
     SimpleUrlHandlerMapping corrosionConsoleMapping(
             MvcMount mount, CorrosionConsoleProperties properties, ListableBeanFactory beans) {
-        HttpRequestHandler handler = ConsoleSecurity.hasSecurity(beans, FILTER_CHAIN) ? new MvcCsrf(mount) : mount;
+        HttpRequestHandler handler = WebSecurity.hasSecurity(beans, FILTER_CHAIN) ? new MvcCsrf(mount) : mount;
         return new SimpleUrlHandlerMapping(
                 Map.of(properties.normalizedPath() + "/**", handler), Ordered.HIGHEST_PRECEDENCE + 101);
     }

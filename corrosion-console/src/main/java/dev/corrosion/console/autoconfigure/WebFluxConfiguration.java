@@ -1,5 +1,6 @@
 package dev.corrosion.console.autoconfigure;
 
+import dev.corrosion.spring.internal.WebSecurity;
 import dev.corrosion.Corrosion;
 import dev.corrosion.console.Console;
 import dev.corrosion.console.webflux.WebFluxConsole;
@@ -32,7 +33,7 @@ class WebFluxConfiguration {
             CorrosionHttpProperties http,
             ListableBeanFactory beans,
             Environment environment) {
-        boolean secured = ConsoleSecurity.hasSecurity(beans, FILTER_CHAIN);
+        boolean secured = WebSecurity.hasSecurity(beans, FILTER_CHAIN);
         return new Console(corrosion, ConsoleSecurity.inApplication(properties, http, environment, secured));
     }
 
@@ -48,7 +49,7 @@ class WebFluxConfiguration {
     @Bean
     SimpleUrlHandlerMapping corrosionConsoleMapping(
             @Qualifier(MOUNT) WebFluxMount mount, CorrosionConsoleProperties properties, ListableBeanFactory beans) {
-        boolean secured = ConsoleSecurity.hasSecurity(beans, FILTER_CHAIN);
+        boolean secured = WebSecurity.hasSecurity(beans, FILTER_CHAIN);
         return new SimpleUrlHandlerMapping(
                 Map.of(properties.normalizedPath() + "/**", new WebFluxConsole(mount, secured)),
                 Ordered.HIGHEST_PRECEDENCE + 101);

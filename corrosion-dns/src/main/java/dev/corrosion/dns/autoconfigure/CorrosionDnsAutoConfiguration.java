@@ -1,5 +1,6 @@
 package dev.corrosion.dns.autoconfigure;
 
+import dev.corrosion.spring.internal.PortCondition;
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.autoconfigure.CorrosionDiscoveryAutoConfiguration;
@@ -30,16 +31,10 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @ConditionalOnBean(Corrosion.class)
 public final class CorrosionDnsAutoConfiguration {
 
-    /** Matches if {@code corrosion.dns.port} is set. As with the ports of Spring Boot, -1 disables the server. */
-    static final class HasPort implements Condition {
-
-        @Override
-        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            String port = context.getEnvironment()
-                    .getProperty("corrosion.dns.port", "")
-                    .strip();
-            return !port.isEmpty() && !port.equals("-1") && !port.equalsIgnoreCase("false");
-        }
+    static final class HasPort extends PortCondition {
+HasPort() {
+super("corrosion.dns.port");
+}
     }
 
     @Bean

@@ -1,5 +1,6 @@
 package dev.corrosion.http.autoconfigure;
 
+import dev.corrosion.spring.internal.PortCondition;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.http.ApiExtension;
@@ -56,16 +57,10 @@ public final class CorrosionHttpAutoConfiguration {
         static final class InWebFlux {}
     }
 
-    /** Matches if {@code corrosion.http.port} is set. As with the ports of Spring Boot, -1 disables the server. */
-    static final class HasPort implements Condition {
-
-        @Override
-        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            String port = context.getEnvironment()
-                    .getProperty("corrosion.http.port", "")
-                    .strip();
-            return !port.isEmpty() && !port.equals("-1") && !port.equalsIgnoreCase("false");
-        }
+    static final class HasPort extends PortCondition {
+HasPort() {
+super("corrosion.http.port");
+}
     }
 
     @Bean

@@ -1,5 +1,6 @@
 package dev.corrosion.http.autoconfigure;
 
+import dev.corrosion.spring.internal.WebSecurity;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.webflux.WebFluxMount;
@@ -33,8 +34,8 @@ public final class CorrosionWebFluxAutoConfiguration {
     @Bean
     WebFluxMount corrosionHttpMount(
             HttpApi api, CorrosionHttpProperties properties, ListableBeanFactory beans, Environment environment) {
-        boolean secured = hasSecurity(beans);
-        if (!secured && !api.requiresToken() && !isLoopback(environment.getProperty("server.address"))) {
+        boolean secured = WebSecurity.hasSecurity(beans, SECURITY);
+        if (!secured && !api.requiresToken() && !WebSecurity.isLoopback(environment)) {
             throw new CorrosionException(
                     "corrosion.http.base-path would give every client of the application access to the"
                             + " database: set corrosion.http.tokens, or add Spring Security and protect the path, or set"
@@ -52,20 +53,6 @@ public final class CorrosionWebFluxAutoConfiguration {
     SimpleUrlHandlerMapping corrosionHttpMapping(WebFluxMount mount, CorrosionHttpProperties properties) {
         String path = path(String.valueOf(properties.basePath()));
         return new SimpleUrlHandlerMapping(Map.of(path + HttpApi.ROOT + "**", mount), Ordered.HIGHEST_PRECEDENCE + 100);
-    }
-
-    private static boolean hasSecurity(ListableBeanFactory beans) {
-        ClassLoader loader = CorrosionWebFluxAutoConfiguration.class.getClassLoader();
-        return ClassUtils.isPresent(SECURITY, loader)
-                && beans.getBeanNamesForType(ClassUtils.resolveClassName(SECURITY, loader)).length > 0;
-    }
-
-    private static boolean isLoopback(@Nullable String address) {
-        try {
-            return address != null && InetAddress.getByName(address).isLoopbackAddress();
-        } catch (UnknownHostException e) {
-            return false; // the web server fails to start with this address
-        }
     }
 
     /** Returns the path with a leading slash and without a trailing one. */

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.autoconfigure;
 
+import dev.corrosion.spring.internal.PortCondition;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.postgres.server.TlsUpgrade;
@@ -36,16 +37,10 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @RegisterReflectionForBinding(TokenProperties.class)
 public final class CorrosionPostgresAutoConfiguration {
 
-    /** Matches if {@code corrosion.postgres.port} is set. As with the ports of Spring Boot, -1 disables the server. */
-    static final class HasPort implements Condition {
-
-        @Override
-        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            String port = context.getEnvironment()
-                    .getProperty("corrosion.postgres.port", "")
-                    .strip();
-            return !port.isEmpty() && !port.equals("-1") && !port.equalsIgnoreCase("false");
-        }
+    static final class HasPort extends PortCondition {
+HasPort() {
+super("corrosion.postgres.port");
+}
     }
 
     @Bean
