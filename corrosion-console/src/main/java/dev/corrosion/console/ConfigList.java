@@ -52,11 +52,7 @@ final class ConfigList {
                 first ? "" : after.get(2),
                 first ? "" : after.get(3),
                 Page.text(call, "text").strip());
-        boolean more = rows.size() > Page.SIZE;
-        List<Map<String, @Nullable Object>> shown = more ? rows.subList(0, Page.SIZE) : rows;
-        return new Fields()
-                .with("next", more ? cursor(shown.get(shown.size() - 1)) : null)
-                .with("rows", shown)
+        return Page.ofQuery(rows, ConfigList::cursor)
                 .with("history", first ? database.query(HISTORY, ConfigList::change) : List.of());
     }
 

@@ -43,11 +43,7 @@ final class FailureList {
                 first ? null : after.get(0),
                 first ? null : after.get(1),
                 Page.text(call, "text").strip());
-        boolean more = rows.size() > Page.SIZE;
-        List<Map<String, @Nullable Object>> shown = more ? rows.subList(0, Page.SIZE) : rows;
-        return new Fields()
-                .with("next", more ? cursor(shown.get(shown.size() - 1)) : null)
-                .with("rows", shown);
+        return Page.ofQuery(rows, FailureList::cursor);
     }
 
     private static String cursor(Map<String, @Nullable Object> row) {

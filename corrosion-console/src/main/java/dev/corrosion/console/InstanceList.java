@@ -47,11 +47,7 @@ final class InstanceList {
                 Page.text(call, "service"),
                 Page.text(call, "only"),
                 Page.text(call, "text").strip());
-        boolean more = rows.size() > Page.SIZE;
-        List<Map<String, @Nullable Object>> shown = more ? rows.subList(0, Page.SIZE) : rows;
-        return new Fields()
-                .with("next", more ? shown.get(shown.size() - 1).get("id") : null)
-                .with("rows", shown);
+        return Page.ofQuery(rows, row -> String.valueOf(row.get("id")));
     }
 
     private static Map<String, @Nullable Object> view(ResultSet row) throws SQLException {

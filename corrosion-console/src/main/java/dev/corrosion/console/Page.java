@@ -27,6 +27,16 @@ final class Page {
                 .with("rows", all.subList(from, to).stream().map(mapping).toList());
     }
 
+    /**
+     * Returns a page of a query that asked for one row more than {@link #SIZE}.
+     *
+     * @param cursor returns the position after a row
+     */
+    static <T> Fields ofQuery(List<T> rows, Function<T, String> cursor) {
+        boolean more = rows.size() > SIZE;
+        return new Fields().with("next", more ? cursor.apply(rows.get(SIZE - 1)) : null).with("rows", more ? rows.subList(0, SIZE) : rows);
+    }
+
     private static int number(Call call, String name) {
         try {
             return Math.max(0, Integer.parseInt(call.query().getOrDefault(name, "0")));

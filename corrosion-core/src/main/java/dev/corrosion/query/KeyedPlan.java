@@ -54,21 +54,7 @@ record KeyedPlan(
         selected.add(parts.items());
         parts.sources().forEach(source -> selected.add(source.keys()));
         ordering.expressions().forEach(expression -> selected.add("(" + expression + ")"));
-        List<String> independent = new ArrayList<>();
-        boolean separately = splitWhere(parts, independent);
-        Map<Integer, List<Equality>> equalities = new Equalities(connection, parts).find();
-        return new KeyedPlan(
-                "SELECT " + String.join(", ", selected) + " FROM ",
-                parts.from(),
-                parts.where(),
-                parts.sources(),
-                columns,
-                parts.parameters(),
-                ordering.order(),
-                independent.isEmpty() ? null : String.join(" AND ", independent),
-                separately,
-                equalities,
-                conditions(catalog, parts, equalities.keySet()));
+        return selecting(connection, catalog, parts, selected, columns, ordering.order());
     }
 
     /** Returns a plan for the rows that a query groups, with the given expressions as columns. */
@@ -77,17 +63,18 @@ record KeyedPlan(
         List<String> selected = new ArrayList<>();
         expressions.forEach(expression -> selected.add("(" + expression + ")"));
         parts.sources().forEach(source -> selected.add(source.keys()));
-        List<String> independent = new ArrayList<>();
-        boolean separately = splitWhere(parts, independent);
+        return selecting(connection, catalog, parts, selected, expressions.size(), SortOrder.NONE);
+    }
+
+    private static KeyedPlan selecting(Connection connection, DatabaseSchema catalog, SelectParts parts, List<String> selected, int columns, SortOrder order) throws SQLException {
+List<String> independent = new ArrayList<>(); boolean separately = splitWhere(parts, independent);
         Map<Integer, List<Equality>> equalities = new Equalities(connection, parts).find();
         return new KeyedPlan(
                 "SELECT " + String.join(", ", selected) + " FROM ",
                 parts.from(),
                 parts.where(),
                 parts.sources(),
-                expressions.size(),
-                parts.parameters(),
-                SortOrder.NONE,
+                columns, parts.parameters(), order,
                 independent.isEmpty() ? null : String.join(" AND ", independent),
                 separately,
                 equalities,

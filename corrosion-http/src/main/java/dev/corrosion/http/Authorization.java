@@ -1,5 +1,6 @@
 package dev.corrosion.http;
 
+import dev.corrosion.internal.Sha256;
 import dev.corrosion.internal.access.Caller;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -77,10 +78,6 @@ final class Authorization {
     }
 
     private static byte[] digest(String secret) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
+return Sha256.newDigest().digest(secret.getBytes(StandardCharsets.UTF_8));
     }
 }

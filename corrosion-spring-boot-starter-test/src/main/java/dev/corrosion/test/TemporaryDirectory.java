@@ -1,5 +1,6 @@
 package dev.corrosion.test;
 
+import org.springframework.util.FileSystemUtils;
 import dev.corrosion.CorrosionException;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
@@ -23,20 +24,7 @@ record TemporaryDirectory(Path path) {
     /** Deletes the directory with its content. */
     void delete() {
         try {
-            Files.walkFileTree(path, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                    Files.delete(file);
-                    return FileVisitResult.CONTINUE;
-                }
-
-                @Override
-                public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
-                        throws IOException {
-                    Files.delete(directory);
-                    return FileVisitResult.CONTINUE;
-                }
-            });
+            FileSystemUtils.deleteRecursively(path);
         } catch (IOException e) {
             throw new CorrosionException("Failed to delete the temporary directory " + path + ": " + e, e);
         }

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.protocol;
 
+import dev.corrosion.internal.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -22,7 +23,7 @@ record ScramKeys(byte[] storedKey, byte[] serverKey) {
             byte[] salted = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
                     .generateSecret(spec)
                     .getEncoded();
-            return new ScramKeys(sha256(hmac(salted, "Client Key")), hmac(salted, "Server Key"));
+            return new ScramKeys(Sha256.newDigest().digest(hmac(salted, "Client Key")), hmac(salted, "Server Key"));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("PBKDF2WithHmacSHA256 is not available", e);
         } finally {
@@ -40,7 +41,7 @@ record ScramKeys(byte[] storedKey, byte[] serverKey) {
         for (int i = 0; i < proof.length; i++) {
             clientKey[i] = (byte) (proof[i] ^ signature[i]);
         }
-        return MessageDigest.isEqual(sha256(clientKey), storedKey);
+        return MessageDigest.isEqual(Sha256.newDigest().digest(clientKey), storedKey);
     }
 
     /** Proves to the client that the server knows the password, too. */
@@ -55,14 +56,6 @@ record ScramKeys(byte[] storedKey, byte[] serverKey) {
             return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(HMAC + " is not available", e);
-        }
-    }
-
-    private static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

@@ -121,16 +121,8 @@ public final class PostgresServer implements AutoCloseable {
             log.warn("Failed to serve a PostgreSQL connection: {}", e.toString());
         } finally {
             if (!started) {
-                close(connection);
+                Wire.close(connection);
             }
-        }
-    }
-
-    private static void close(Socket connection) {
-        try {
-            connection.close();
-        } catch (IOException e) {
-            log.debug("Failed to close a PostgreSQL connection: {}", e.toString());
         }
     }
 
@@ -146,11 +138,7 @@ public final class PostgresServer implements AutoCloseable {
     /** Ends all connections. Open transactions are rolled back. */
     @Override
     public void close() {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            log.debug("Failed to close the PostgreSQL port: {}", e.toString());
-        }
+        Wire.close(socket);
         sessions.close();
         backend.catalog().close();
     }

@@ -2,6 +2,7 @@ package dev.corrosion.postgres.server;
 
 import dev.corrosion.postgres.protocol.MessageReader;
 import dev.corrosion.postgres.protocol.MessageWriter;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
@@ -97,11 +98,11 @@ final class Wire implements AutoCloseable {
         close(socket);
     }
 
-    private static void close(Socket socket) {
+    static void close(Closeable socket) {
         try {
             socket.close();
         } catch (IOException e) {
-            log.debug("Failed to close a PostgreSQL connection: {}", e.toString());
+            log.debug("Failed to close a PostgreSQL socket: {}", e.toString());
         }
     }
 }
