@@ -1,5 +1,6 @@
 package dev.corrosion.http.autoconfigure;
 
+import dev.corrosion.spring.internal.ServerBundle;
 import dev.corrosion.spring.internal.PortCondition;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
@@ -93,10 +94,13 @@ super("corrosion.http.port");
             ObjectProvider<SslBundles> bundles,
             Environment environment) {
         String bundle = properties.ssl().bundle();
-        if (bundle != null) {
-            BundlePasswords.requireResolved(Binder.get(environment), bundle);
-        }
-        return new HttpServerLifecycle(api, properties.serverOptions(tls(properties.ssl(), bundles.getIfAvailable())));
+        if (bundle == null) {
+return new HttpServerLifecycle(api, properties.serverOptions(null));
+}
+BundlePasswords.requireResolved(Binder.get(environment), bundle);
+boolean need = properties.ssl().clientAuth() == CorrosionHttpProperties.ClientAuth.NEED;
+ServerBundle tls = new ServerBundle("corrosion.http.ssl", bundle, need);
+return new HttpServerLifecycle(api, properties.serverOptions(tls.follow(bundles.getIfAvailable(), loaded -> ServerTls.context(loaded, need))));
     }
 
     /** Fails the start if {@code corrosion.http.base-path} is set and the application has no WebFlux server to serve it. */
@@ -110,17 +114,5 @@ super("corrosion.http.port");
                                 + " remove it, and set corrosion.http.port to serve the API on its own port");
             }
         };
-    }
-
-    private static @Nullable ServerTls tls(CorrosionHttpProperties.Ssl ssl, @Nullable SslBundles bundles) {
-        String name = ssl.bundle();
-        if (name == null) {
-            return null;
-        }
-        if (bundles == null) {
-            throw new CorrosionException(
-                    "corrosion.http.ssl.bundle is set, but no SSL bundles are configured: set spring.ssl.bundle.*");
-        }
-        return ServerTls.of(bundles, name, ssl.clientAuth());
     }
 }

@@ -22,35 +22,14 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;
 
-/**
- * Supplies the TLS context for new connections, created from an SSL bundle and replaced when the bundle is reloaded. Open
- * connections keep the context they were created with.
- */
-final class ServerTls implements Supplier<SslContext> {
+/** Creates the TLS context of the HTTP server from an SSL bundle. */
+final class ServerTls {
 
-    private final AtomicReference<SslContext> current = new AtomicReference<>();
+    private ServerTls() {}
 
-    /** @throws CorrosionException if no TLS context can be created from the bundle */
-    static ServerTls of(SslBundles bundles, String name, ClientAuth clientAuth) {
-        ServerTls tls = new ServerTls();
-        tls.current.set(context(bundles.getBundle(name), name, clientAuth));
-        bundles.addBundleUpdateHandler(name, bundle -> tls.current.set(context(bundle, name, clientAuth)));
-        return tls;
-    }
+    /** @param need whether clients must present a certificate */
+    static SslContext context(SslBundle bundle, boolean need) throws SSLException {
 
-    @Override
-    public SslContext get() {
-        return Objects.requireNonNull(current.get());
-    }
-
-    private static SslContext context(SslBundle bundle, String name, ClientAuth clientAuth) {
-        boolean need = clientAuth == ClientAuth.NEED;
-        if (need && bundle.getStores().getTrustStore() == null) {
-            throw new CorrosionException(
-                    "corrosion.http.ssl.client-auth=need requires a trust store, and the SSL bundle " + name
-                            + " has none: without it, certificates of every public authority would be accepted");
-        }
-        try {
             SslContextBuilder builder = SslContextBuilder.forServer(
                             bundle.getManagers().getKeyManagerFactory())
                     .sslProvider(SslProvider.JDK)
@@ -68,10 +47,7 @@ final class ServerTls implements Supplier<SslContext> {
             String[] protocols = bundle.getOptions().getEnabledProtocols();
             return builder.protocols(protocols == null ? new String[] {"TLSv1.3", "TLSv1.2"} : protocols)
                     .build();
-        } catch (SSLException | RuntimeException e) {
-            throw new CorrosionException(
-                    "cannot create a TLS context from the SSL bundle " + name + ": " + e.getMessage(), e);
-        }
+        
     }
 
     private static List<String> ciphers(SslOptions options) {

@@ -51,22 +51,12 @@ super("corrosion.postgres.port");
             ObjectProvider<SslBundles> bundles,
             Environment environment) {
         String bundle = properties.ssl().bundle();
-        if (bundle != null) {
-            BundlePasswords.requireResolved(Binder.get(environment), bundle);
-        }
-        TlsUpgrade tls = tls(properties.ssl(), bundles.getIfAvailable());
+        TlsUpgrade tls = null;
+if (bundle != null) {
+BundlePasswords.requireResolved(Binder.get(environment), bundle);
+boolean need = properties.ssl().clientAuth() == CorrosionPostgresProperties.ClientAuth.NEED;
+tls = new BundleTls(bundles.getIfAvailable(), bundle, need);
+}
         return new PostgresServerLifecycle(corrosion, properties.options(tls, TokenProperties.bind(environment)));
-    }
-
-    private static @Nullable TlsUpgrade tls(CorrosionPostgresProperties.Ssl ssl, @Nullable SslBundles bundles) {
-        String name = ssl.bundle();
-        if (name == null) {
-            return null;
-        }
-        if (bundles == null) {
-            throw new CorrosionException(
-                    "corrosion.postgres.ssl.bundle is set, but no SSL bundles are configured: set spring.ssl.bundle.*");
-        }
-        return BundleTls.of(bundles, name, ssl.clientAuth() == CorrosionPostgresProperties.ClientAuth.NEED);
     }
 }
