@@ -1,5 +1,7 @@
 package dev.corrosion.benchmarks;
 
+import java.nio.file.Path;
+import dev.corrosion.benchmarks.support.Answers;
 import dev.corrosion.benchmarks.backup.BackupBenchmark;
 import dev.corrosion.benchmarks.backup.BackupBenchmarkOptions;
 import dev.corrosion.benchmarks.clients.ClientsBenchmark;
@@ -69,21 +71,21 @@ public final class Benchmarks {
             switch (arguments.get(0)) {
                 case "store" -> new StoreBenchmark(StoreOptions.parse(options), report).run();
                 case "propagation" -> new PropagationBenchmark(PropagationOptions.parse(options), report).run();
-                case PropagationNode.COMMAND -> PropagationNode.run(options);
+                case PropagationNode.COMMAND -> Answers.give(new PropagationNode(Path.of(options.get(0))));
                 case "simulate" -> new SimulateBenchmark(SimulateOptions.parse(options), report).run();
                 case "subscriptions" -> new SubscriptionBenchmark(SubscriptionOptions.parse(options), report).run();
                 case "discovery" -> new DiscoveryBenchmark(DiscoveryBenchmarkOptions.parse(options), report).run();
-                case DiscoveryNode.COMMAND -> DiscoveryNode.run(options);
+                case DiscoveryNode.COMMAND -> Answers.give(new DiscoveryNode(Path.of(options.get(0))));
                 case "consul-api" -> new ConsulApiBenchmark(ConsulApiOptions.parse(options), report).run();
-                case ConsulApiNode.COMMAND -> ConsulApiNode.run(options);
+                case ConsulApiNode.COMMAND -> Answers.give(new ConsulApiNode(Path.of(options.get(0))));
                 case "rolling" -> new RollingBenchmark(RollingOptions.parse(options), report).run();
                 case RollingServer.COMMAND -> RollingServer.run(options);
-                case RollingCaller.COMMAND -> RollingCaller.run(options);
+                case RollingCaller.COMMAND -> Answers.give(new RollingCaller(Path.of(options.get(0))));
                 case "clients" -> new ClientsBenchmark(ClientsOptions.parse(options), report).run();
                 case "backup" -> new BackupBenchmark(BackupBenchmarkOptions.parse(options), report).run();
                 case "cost" -> new CostBenchmark(CostOptions.parse(options), report).run();
                 case "http-write" -> new HttpWriteBenchmark(HttpWriteOptions.parse(options), report).run();
-                case CostNode.COMMAND -> CostNode.run(options);
+                case CostNode.COMMAND -> Answers.give(new CostNode(Path.of(options.get(0))));
                 case "postgres" -> new PostgresBenchmark(PostgresBenchmarkOptions.parse(options), report).run();
                 default -> throw new UsageException("unknown benchmark " + arguments.get(0));
             }

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Node process of the benchmark. Uses only what all builds of the core have. */
-public final class CostNode {
+public final class CostNode implements Answers.Answerer {
 
     /** Name of the internal subcommand. */
     public static final String COMMAND = "cost-node";
@@ -33,15 +33,12 @@ public final class CostNode {
     private @Nullable Corrosion node;
     private long next;
 
-    private CostNode(Path directory) {
+    public CostNode(Path directory) {
         this.directory = directory;
     }
 
-    public static void run(List<String> arguments) throws IOException {
-        Answers.give(new CostNode(Path.of(arguments.get(0)))::answer);
-    }
-
-    private String answer(String question, List<String> words) throws InterruptedException {
+    @Override
+public String answer(String question, List<String> words) throws InterruptedException {
         return switch (question) {
             case "open" -> open(words);
             case "members" -> Nodes.awaitMembers(node(), Integer.parseInt(words.get(0)));

@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.discovery;
 
+import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.ProcessGroup;
@@ -33,10 +34,6 @@ public final class ConsulApiBenchmark {
     private final ConsulApiOptions options;
     private final Report report;
     private final List<Integer> ports = new ArrayList<>();
-
-    private interface Client {
-        void run(int number, HttpConnection connection) throws IOException;
-    }
 
     public ConsulApiBenchmark(ConsulApiOptions options, Report report) {
         this.options = options;
@@ -86,13 +83,13 @@ public final class ConsulApiBenchmark {
     private void register(ProcessGroup processes) throws IOException, InterruptedException {
         long cpu = processes.cpuNanos();
         long start = System.nanoTime();
-        List<Integer> targets =
-                IntStream.range(0, WRITERS).mapToObj(i -> ports.get(i % NODES)).toList();
-        inParallel(targets, (number, connection) -> {
-            for (int i = number; i < options.registrations(); i += WRITERS) {
-                register(connection, "s" + i / INSTANCES_OF_SERVICE, i);
-            }
-        });
+        Parallel.run(WRITERS, number -> {
+try (HttpConnection connection = new HttpConnection(ports.get(number % NODES))) {
+for (int i = number; i < options.registrations(); i += WRITERS) {
+register(connection, "s" + i / INSTANCES_OF_SERVICE, i);
+}
+}
+});
         awaitServices("s", options.registrations());
         report.line("register.time", "%.1f s", (System.nanoTime() - start) / 1e9);
         report.line("register.cpu", "%.2f ms", (processes.cpuNanos() - cpu) / 1e6 / options.registrations());
@@ -130,37 +127,18 @@ public final class ConsulApiBenchmark {
         return new Latencies(took);
     }
 
-    private void lookUp(String name, String path) throws InterruptedException {
+    private void lookUp(String name, String path) {
         LongAdder answers = new LongAdder();
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(options.seconds());
-        inParallel(IntStream.range(0, READERS).mapToObj(i -> ports.get(ASKED)).toList(), (number, connection) -> {
+        Parallel.run(READERS, number -> {
+try (HttpConnection connection = new HttpConnection(ports.get(ASKED))) {
             while (System.nanoTime() - end < 0) {
                 connection.get(path);
                 answers.increment();
-            }
+}
+}
         });
         report.line("lookup." + name, "%d/s", answers.sum() / options.seconds());
-    }
-
-    private static void inParallel(List<Integer> targets, Client client) throws InterruptedException {
-        ExecutorService threads = Executors.newFixedThreadPool(targets.size());
-        List<Callable<Integer>> tasks = IntStream.range(0, targets.size())
-                .<Callable<Integer>>mapToObj(number -> () -> {
-                    try (HttpConnection connection = new HttpConnection(targets.get(number))) {
-                        client.run(number, connection);
-                        return number;
-                    }
-                })
-                .toList();
-        try {
-            for (Future<Integer> task : threads.invokeAll(tasks)) {
-                task.get();
-            }
-        } catch (ExecutionException e) {
-            throw new BenchmarkException("a client failed: " + e.getCause(), e);
-        } finally {
-            threads.shutdownNow();
-        }
     }
 
     /** Waits for the last service of some instances. Each node has the rows of a writer in their order. */

@@ -19,7 +19,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Node process that serves Consul's API, as an agent does. */
-public final class ConsulApiNode {
+public final class ConsulApiNode implements Answers.Answerer {
 
     /** Name of the internal subcommand. */
     public static final String COMMAND = "consul-api-node";
@@ -35,20 +35,17 @@ public final class ConsulApiNode {
     private final Path directory;
     private @Nullable Corrosion node;
 
-    private ConsulApiNode(Path directory) {
+    public ConsulApiNode(Path directory) {
         this.directory = directory;
     }
 
-    public static void run(List<String> arguments) throws IOException {
-        Answers.give(new ConsulApiNode(Path.of(arguments.get(0)))::answer);
-    }
-
-    private String answer(String question, List<String> words) {
+    @Override
+public String answer(String question, List<String> words) {
         return switch (question) {
             case "open" -> open(words);
             case "fill" -> fill(Integer.parseInt(words.get(0)));
             case "usage" -> Usage.now(Map.of("heap", 0L)).toLine();
-            case "heap" -> Long.toString(Usage.heapAfterCollection());
+            
             default -> throw new IllegalArgumentException("unknown request");
         };
     }

@@ -23,7 +23,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
 /** Spring Boot application in a process of the discovery benchmark. Handles the requests of the benchmark. */
-public final class DiscoveryNode {
+public final class DiscoveryNode implements Answers.Answerer {
 
     /** Name of the internal subcommand. */
     public static final String COMMAND = "discovery-node";
@@ -41,7 +41,7 @@ public final class DiscoveryNode {
     private final InstanceSightings sightings = new InstanceSightings();
     private @Nullable ConfigurableApplicationContext context;
 
-    private DiscoveryNode(Path directory) {
+    public DiscoveryNode(Path directory) {
         this.directory = directory;
     }
 
@@ -49,11 +49,8 @@ public final class DiscoveryNode {
     @EnableAutoConfiguration
     static class Application {}
 
-    public static void run(List<String> arguments) throws IOException {
-        Answers.give(new DiscoveryNode(Path.of(arguments.get(0)))::answer);
-    }
-
-    private String answer(String question, List<String> words) throws InterruptedException {
+    @Override
+public String answer(String question, List<String> words) throws InterruptedException {
         return switch (question) {
             case "open" -> open(words);
             case "await-members" -> Nodes.awaitMembers(corrosion(), Integer.parseInt(words.get(0)));
@@ -65,7 +62,7 @@ public final class DiscoveryNode {
             case "await-instances" -> found(Integer.parseInt(words.get(0)));
             case "lookup" -> new LookupCost(bean(CorrosionDiscoveryClient.class)).toLine();
             case "head" -> Long.toString(Nodes.head(corrosion()));
-            case "heap" -> Long.toString(Usage.heapAfterCollection());
+            
             case "usage" -> Usage.now(corrosion().status().counters()).toLine();
             default -> throw new IllegalArgumentException("unknown request");
         };

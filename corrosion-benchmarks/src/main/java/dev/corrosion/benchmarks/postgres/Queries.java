@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.postgres;
 
+import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
 import java.sql.Connection;
@@ -44,21 +45,7 @@ record Queries(String url, int rows) {
     double rate(int connections, int seconds) {
         LongAdder queries = new LongAdder();
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        List<CompletableFuture<Void>> running = new ArrayList<>();
-        for (int i = 0; i < connections; i++) {
-            CompletableFuture<Void> done = new CompletableFuture<>();
-            running.add(done);
-            new Thread(() -> {
-                        try {
-                            queries.add(readUntil(end));
-                            done.complete(null);
-                        } catch (SQLException e) {
-                            done.completeExceptionally(e);
-                        }
-                    })
-                    .start();
-        }
-        CompletableFuture.allOf(running.toArray(CompletableFuture[]::new)).join();
+        Parallel.run(connections, number -> queries.add(readUntil(end)));
         return (double) queries.sum() / seconds;
     }
 

@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.propagation;
 
+import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.ActorId;
 import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Corrosion;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Node process of the propagation benchmark. Handles the requests of the benchmark.
  */
-public final class PropagationNode {
+public final class PropagationNode implements Answers.Answerer {
 
     /** Name of the internal subcommand. */
     public static final String COMMAND = "propagation-node";
@@ -52,15 +53,12 @@ public final class PropagationNode {
     private long written;
     private long loaded;
 
-    private PropagationNode(Path directory) {
+    public PropagationNode(Path directory) {
         this.directory = directory;
     }
 
-    public static void run(List<String> arguments) throws IOException {
-        Answers.give(new PropagationNode(Path.of(arguments.get(0)))::answer);
-    }
-
-    private String answer(String question, List<String> words) throws InterruptedException, ExecutionException {
+    @Override
+public String answer(String question, List<String> words) throws InterruptedException {
         return switch (question) {
             case "open" -> open(words);
             case "await-members" -> Nodes.awaitMembers(node(), Integer.parseInt(words.get(0)));
@@ -70,7 +68,7 @@ public final class PropagationNode {
             case "visibility" -> sightings().report(Duration.ofSeconds(number(words, 0)));
             case "saturate" -> saturate(number(words, 0), Duration.ofSeconds(number(words, 1)), (int) number(words, 2));
             case "await-versions" -> arrived(Duration.ofSeconds(number(words, 0)), words.subList(1, words.size()));
-            case "heap" -> Long.toString(Usage.heapAfterCollection());
+            
             case "usage" -> Usage.now(node().status().counters()).toLine();
             default -> throw new IllegalArgumentException("unknown request");
         };
@@ -125,26 +123,18 @@ public final class PropagationNode {
     }
 
     /** Writes as fast as possible. Returns the number of commits, the last version and the end time. */
-    private String saturate(long start, Duration length, int threads) throws InterruptedException, ExecutionException {
-        ExecutorService writers = Executors.newFixedThreadPool(threads);
+    private String saturate(long start, Duration length, int threads) {
         AtomicLong next = new AtomicLong(loaded);
         AtomicLong last = new AtomicLong();
-        List<Future<?>> running = new ArrayList<>();
         Nodes.sleepUntil(start);
-        for (int i = 0; i < threads; i++) {
-            running.add(writers.submit(() -> {
+        Parallel.run(threads, number -> {
                 while (System.nanoTime() - start < length.toNanos()) {
                     long version = node().write(Statement.of(SATURATION, index, next.getAndIncrement(), TEXT))
                             .version();
                     last.accumulateAndGet(version, Math::max);
                 }
-            }));
-        }
-        for (Future<?> one : running) {
-            one.get();
-        }
+            });
         long ended = System.nanoTime();
-        writers.shutdown();
         long committed = next.get() - loaded;
         loaded = next.get();
         return committed + " " + last.get() + " " + ended;

@@ -19,7 +19,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.HttpMethod;
 
 /** Client application of the rolling benchmark, which calls the servers at a constant rate. */
-public final class RollingCaller {
+public final class RollingCaller implements Answers.Answerer {
 
     /** Name of the internal subcommand. */
     public static final String COMMAND = "rolling-caller";
@@ -32,16 +32,12 @@ public final class RollingCaller {
     private @Nullable RollingClient client;
     private @Nullable RollingCalls calls;
 
-    private RollingCaller(Path directory) {
+    public RollingCaller(Path directory) {
         this.directory = directory;
     }
 
-    public static void run(List<String> arguments) throws IOException {
-        RollingCaller caller = new RollingCaller(Path.of(arguments.get(0)));
-        Answers.give(caller::answer);
-    }
-
-    private String answer(String question, List<String> words) throws InterruptedException, TimeoutException {
+    @Override
+public String answer(String question, List<String> words) throws InterruptedException, TimeoutException {
         return switch (question) {
             case "open" -> open(words);
             case "await-instances" -> found(Integer.parseInt(words.get(0)));

@@ -60,7 +60,7 @@ public final class StoreBenchmark {
                 .collect(Collectors.toSet());
     }
 
-    public void run() throws IOException, SQLException, InterruptedException, ExecutionException {
+    public void run() throws IOException, SQLException {
         report.environment();
         report.line("rows", "%d", options.rows());
         report.line("rounds", "%d", options.rounds());

@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.store;
 
+import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.Statement;
 import dev.corrosion.Synchronous;
 import dev.corrosion.benchmarks.store.Rows.Row;
@@ -38,7 +39,7 @@ final class WritersBenchmark {
         this.rows = new Rows(Math.max(MANY, options.rows() / TRANSACTIONS_PART));
     }
 
-    void run(Report report) throws InterruptedException, ExecutionException {
+    void run(Report report)  {
         Map<Synchronous, List<Double>> one = new EnumMap<>(Synchronous.class);
         Map<Synchronous, List<Double>> many = new EnumMap<>(Synchronous.class);
         for (int round = -StoreOptions.WARM_UP_ROUNDS; round < options.rounds(); round++) {
@@ -67,22 +68,13 @@ final class WritersBenchmark {
         return synchronous.name().toLowerCase(Locale.ROOT);
     }
 
-    private double rate(Synchronous synchronous, int threads) throws InterruptedException, ExecutionException {
+    private double rate(Synchronous synchronous, int threads)  {
         double rate;
-        ExecutorService pool = Executors.newFixedThreadPool(threads);
         try (LocalNode node = new LocalNode(subjects.newFile(), synchronous)) {
             AtomicInteger next = new AtomicInteger();
-            List<Future<?>> writers = new ArrayList<>();
             long start = System.nanoTime();
-            for (int i = 0; i < threads; i++) {
-                writers.add(pool.submit(() -> writeAll(node, next)));
-            }
-            for (Future<?> writer : writers) {
-                writer.get();
-            }
+Parallel.run(threads, number -> writeAll(node, next));
             rate = rows.size() * 1e9 / (System.nanoTime() - start);
-        } finally {
-            pool.shutdownNow();
         }
         subjects.clear();
         return rate;

@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.subscription;
 
+import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.Statement;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
@@ -121,11 +122,8 @@ public final class SubscriptionBenchmark {
         int writers = 4;
         long expected = sight.events.get() + (long) options.writes() * writers;
         long began = System.nanoTime();
-        List<Thread> threads = new ArrayList<>();
-        for (int t = 0; t < writers; t++) {
-            Random chosen = new Random(t);
-            int writer = t;
-            Thread thread = new Thread(() -> {
+        Parallel.run(writers, writer -> {
+Random chosen = new Random(writer);
                 for (int i = 0; i < options.writes(); i++) {
                     // The address differs in each write, since equal values would be no change.
                     node.write(Statement.of(
@@ -134,13 +132,7 @@ public final class SubscriptionBenchmark {
                             chosen.nextInt(count)));
                 }
             });
-            thread.start();
-            threads.add(thread);
-        }
-        for (Thread thread : threads) {
-            thread.join();
-        }
-        long written = System.nanoTime();
+            long written = System.nanoTime();
         // Several commits to one row may be evaluated together, so there may be fewer events than writes.
         sight.awaitQuiet(expected);
         double seconds = (sight.last - began) / 1e9;

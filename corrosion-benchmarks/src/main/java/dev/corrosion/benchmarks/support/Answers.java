@@ -12,7 +12,7 @@ import java.util.concurrent.Executors;
 /**
  * Serves the requests of the benchmark in a process that it has started. Requests are lines on the standard input, responses are
  * lines on the standard output, in the same order. A separate thread handles the requests, so that the end of the input is
- * detected at once. The request {@code clock} is handled here: it returns {@link System#nanoTime}.
+ * detected at once. The requests {@code clock} and {@code heap} are handled here: they return {@link System#nanoTime} and the used heap.
  */
 public final class Answers {
 
@@ -49,9 +49,11 @@ public final class Answers {
     private void answer(List<String> words) {
         String answer;
         try {
-            answer = words.get(0).equals("clock")
-                    ? Long.toString(System.nanoTime())
-                    : answerer.answer(words.get(0), words.subList(1, words.size()));
+            answer = switch (words.get(0)) {
+case "clock" -> Long.toString(System.nanoTime());
+case "heap" -> Long.toString(Usage.heapAfterCollection());
+default -> answerer.answer(words.get(0), words.subList(1, words.size()));
+};
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             answer = NodeProcess.FAILURE + "interrupted";
