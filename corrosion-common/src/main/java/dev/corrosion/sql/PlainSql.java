@@ -1,5 +1,7 @@
 package dev.corrosion.sql;
 
+import dev.corrosion.Row;
+import org.jspecify.annotations.Nullable;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -62,6 +64,18 @@ public final class PlainSql {
     /** Returns the first column of all rows. */
     public static List<String> texts(Connection connection, String sql) throws SQLException {
         return list(connection, sql, row -> row.getString(1));
+    }
+
+    /** Copies the current row of a result. */
+    public static Row row(ResultSet result) throws SQLException {
+        List<String> columns = new ArrayList<>();
+        @Nullable Object[] values = new @Nullable Object[result.getMetaData().getColumnCount()];
+        for (int i = 0; i < values.length; i++) {
+            columns.add(result.getMetaData().getColumnLabel(i + 1));
+            Object value = result.getObject(i + 1);
+            values[i] = value instanceof Integer number ? Long.valueOf(number) : value;
+        }
+        return Row.of(columns, values);
     }
 
     private static PreparedStatement bind(PreparedStatement statement, Object[] parameters) throws SQLException {

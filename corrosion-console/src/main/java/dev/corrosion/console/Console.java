@@ -68,7 +68,7 @@ public final class Console implements ApiHandler, AutoCloseable {
         return switch (request.path()) {
             case DATA + "query" -> known.handle(access.authorize(request).at(HttpApi.ROOT + "queries"));
             case DATA + "subscribe" -> {
-                ConsoleRequest read = access.authorize(new ReadRequest(request, LIMITS.bodyBytes()));
+                ConsoleRequest read = access.authorize(request).keepingBody(LIMITS.bodyBytes());
                 yield known.handle(read)
                         .flatMap(checked -> checked.status() == OK
                                 ? known.handle(read.at(HttpApi.ROOT + "subscriptions"))

@@ -13,13 +13,17 @@ record ConsoleRequest(
         ApiRequest request,
         String path,
         boolean isTrusted,
-        @Nullable Set<Scope> granted) implements ApiRequest {
+        @Nullable Set<Scope> granted, @Nullable Mono<byte[]> keptBody) implements ApiRequest {
 
     /** The application may authenticate its users by the header Authorization. */
     static final String TOKEN = "x-corrosion-token";
 
-    @Override
-    public String method() {
+    ConsoleRequest(ApiRequest request, String path, boolean isTrusted, @Nullable Set<Scope> granted) {
+this(request, path, isTrusted, granted, null);
+}
+
+@Override
+public String method() {
         return request.method();
     }
 
@@ -41,10 +45,15 @@ record ConsoleRequest(
 
     @Override
     public Mono<byte[]> body(long maxBytes) {
-        return request.body(maxBytes);
+        return keptBody == null ? request.body(maxBytes) : keptBody;
     }
 
     ConsoleRequest at(String other) {
-        return new ConsoleRequest(request, other, isTrusted, granted);
-    }
+        return new ConsoleRequest(request, other, isTrusted, granted, keptBody);
+}
+
+/** Returns this request with a body that two handlers can read. */
+ConsoleRequest keepingBody(long maxBytes) {
+return new ConsoleRequest(request, path, isTrusted, granted, body(maxBytes).cache());
+}
 }

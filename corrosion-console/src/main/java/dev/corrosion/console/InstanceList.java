@@ -1,5 +1,6 @@
 package dev.corrosion.console;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.Row;
 import dev.corrosion.client.diagnosis.CallReason;
 import dev.corrosion.http.ApiExtension.Call;
@@ -61,7 +62,7 @@ final class InstanceList {
                 .with("version", row.getString("version"))
                 .with("node", row.getString("node"))
                 .with("standing", callable ? row.getString("standing") : "OUT")
-                .with("reason", CallReason.text(copy(row)))
+                .with("reason", CallReason.text(PlainSql.row(row)))
                 .with("tags", detail(row.getString("tags")))
                 .with("metadata", detail(row.getString("metadata")))
                 .with("checks", detail(row.getString("checks")))
@@ -74,15 +75,5 @@ final class InstanceList {
             return "";
         }
         return text.codePointCount(0, text.length()) > MAX_DETAIL ? text + "..." : text;
-    }
-
-    private static Row copy(ResultSet row) throws SQLException {
-        List<String> columns = new ArrayList<>();
-        Object[] values = new Object[row.getMetaData().getColumnCount()];
-        for (int i = 0; i < values.length; i++) {
-            columns.add(row.getMetaData().getColumnLabel(i + 1));
-            values[i] = row.getObject(i + 1);
-        }
-        return Row.of(columns, values);
     }
 }

@@ -85,7 +85,7 @@ final class ServiceRow {
         String json = text(row, "metadata");
         if (!"{}".equals(json)) {
             try {
-                JSON.parseMap(json).forEach((key, value) -> metadata.put(key, String.valueOf(value)));
+                metadata = StandardJsonParser.parseTexts(json);
             } catch (JsonParseException e) {
                 warnings.logInvalidRow(id, "metadata is not a JSON object", row);
             }

@@ -1,5 +1,6 @@
 package dev.corrosion.spring;
 
+import java.util.TreeMap;
 import dev.corrosion.Internal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,6 +36,13 @@ public final class StandardJsonParser implements JsonParser {
             return result;
         }
         throw new JsonParseException(new IllegalArgumentException("not a JSON object"));
+    }
+
+    /** Returns the members of a JSON object as texts, sorted by name. */
+    public static Map<String, String> parseTexts(String json) throws JsonParseException {
+        Map<String, String> texts = new TreeMap<>();
+        INSTANCE.parseMap(json).forEach((name, value) -> texts.put(name, String.valueOf(value)));
+        return texts;
     }
 
     @Override

@@ -89,15 +89,12 @@ final class EarlyCatalog {
     }
 
     private Map<String, String> metadata(String instanceId, String json) {
-        Map<String, String> metadata = new HashMap<>();
         try {
-            StandardJsonParser.INSTANCE
-                    .parseMap(json)
-                    .forEach((key, value) -> metadata.put(key, String.valueOf(value)));
+return StandardJsonParser.parseTexts(json);
         } catch (JsonParseException e) {
             log.warn("Ignoring the metadata of Config Server " + instanceId + ", which is not a JSON object", e);
-        }
-        return metadata;
+         return new TreeMap<>();
+}
     }
 
     private ServiceInstance instance(Row row) {

@@ -57,10 +57,7 @@ record ServiceColumns(Map<String, Object> service, List<Map<String, Object>> che
 
     /** @throws RuntimeException if a value is missing or invalid */
     static LocalService read(String id, boolean followsNode, Values row, List<Values> checks) {
-        Map<String, String> metadata = new TreeMap<>();
-        StandardJsonParser.INSTANCE
-                .parseMap(row.text("metadata"))
-                .forEach((key, value) -> metadata.put(key, String.valueOf(value)));
+        Map<String, String> metadata = StandardJsonParser.parseTexts(row.text("metadata"));
         String fields = Objects.requireNonNullElse(metadata.remove(LocalService.FIELDS_KEY), "");
         ForeignService.Address address = new ForeignService.Address(
                 row.text("host"),

@@ -150,15 +150,11 @@ public final class EntityMapper {
     }
 
     private static Map<String, String> map(String json) {
-        Map<String, String> map = new TreeMap<>();
-        if (!json.isEmpty()) {
-            try {
-                JSON.parseMap(json).forEach((key, value) -> map.put(key, String.valueOf(value)));
-            } catch (JsonParseException e) {
-                map.clear();
-            }
-        }
-        return map;
+try {
+return json.isEmpty() ? new TreeMap<>() : StandardJsonParser.parseTexts(json);
+} catch (JsonParseException e) {
+return new TreeMap<>();
+}
     }
 
     private static long number(Row row, String column) {

@@ -133,15 +133,12 @@ public final class CatalogFollower implements AutoCloseable {
     }
 
     private static Map<String, String> metadata(String json) {
-        Map<String, String> metadata = new TreeMap<>();
         try {
-            StandardJsonParser.INSTANCE
-                    .parseMap(json)
-                    .forEach((key, value) -> metadata.put(key, String.valueOf(value)));
+return StandardJsonParser.parseTexts(json);
         } catch (JsonParseException e) {
             log.debug("Ignoring the metadata of a node, which is not a JSON object: {}", json);
-        }
-        return metadata;
+         return new TreeMap<>();
+}
     }
 
     @Override

@@ -42,7 +42,8 @@ record IndexText(List<String> columns, @Nullable String condition) {
         return new IndexText(columns, null);
     }
 
-    private static String text(String sql, List<SqlToken> tokens, int from, int to) {
+    /** Returns the text of the tokens from one index up to, but without, another. */
+static String text(String sql, List<SqlToken> tokens, int from, int to) {
         return from < to
                 ? sql.substring(tokens.get(from).start(), tokens.get(to - 1).end())
                 : "";

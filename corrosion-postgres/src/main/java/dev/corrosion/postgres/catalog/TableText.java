@@ -63,10 +63,10 @@ final class TableText {
                 constraint = tokens.get(++at).name();
             } else if (expression && token.is("CHECK")) {
                 int end = closing(at + 1);
-                checks.add(new Check(constraint, text(at + 2, end), read(at + 2, end)));
+                checks.add(new Check(constraint, IndexText.text(sql, tokens, at + 2, end), read(at + 2, end)));
                 constraint = null;
             } else if (expression && token.is("AS")) {
-                computed.put(column, text(at + 2, closing(at + 1)));
+                computed.put(column, IndexText.text(sql, tokens, at + 2, closing(at + 1)));
             }
         }
     }
@@ -81,12 +81,6 @@ final class TableText {
             }
         }
         return tokens.size();
-    }
-
-    private String text(int from, int to) {
-        return from < to
-                ? sql.substring(tokens.get(from).start(), tokens.get(to - 1).end())
-                : "";
     }
 
     /** Returns the numbers of the columns that are named in an expression. */

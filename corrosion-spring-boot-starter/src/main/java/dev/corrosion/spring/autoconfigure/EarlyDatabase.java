@@ -77,19 +77,7 @@ public final class EarlyDatabase {
     public static Optional<List<Row>> read(Path database, String table, Statement query) {
         List<String> parameters =
                 query.parameters().stream().map(String::valueOf).toList();
-        return read(database, table, query.sql(), parameters, EarlyDatabase::row);
-    }
-
-    private static Row row(ResultSet result) throws SQLException {
-        int count = result.getMetaData().getColumnCount();
-        List<String> columns = new ArrayList<>();
-        List<@Nullable Object> values = new ArrayList<>();
-        for (int i = 1; i <= count; i++) {
-            columns.add(result.getMetaData().getColumnLabel(i));
-            Object value = result.getObject(i);
-            values.add(value instanceof Integer number ? Long.valueOf(number) : value);
-        }
-        return Row.of(columns, values.toArray());
+        return read(database, table, query.sql(), parameters, PlainSql::row);
     }
 
     /** Returns whether ahead-of-time processing is running, in which no file must be created. */
