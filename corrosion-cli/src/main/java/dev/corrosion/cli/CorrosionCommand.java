@@ -1,5 +1,6 @@
 package dev.corrosion.cli;
 
+import dev.corrosion.internal.NoAgentException;
 import dev.corrosion.CorrosionException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -160,10 +161,10 @@ public final class CorrosionCommand implements Runnable {
                 return message(cause);
             } else if (failure instanceof FileSystemException file && file.getReason() == null) {
                 return file.getMessage() + ": " + reason(file);
-            }
-            // The client names the property of applications, which the command line does not read.
-            return Objects.requireNonNullElse(failure.getMessage(), failure.toString())
-                    .replace("or correct corrosion.agent", "or correct --agent");
+            } else if (failure instanceof NoAgentException noAgent) {
+return noAgent.messageFor("--agent");
+}
+return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         }
 
         private static String reason(FileSystemException failure) {

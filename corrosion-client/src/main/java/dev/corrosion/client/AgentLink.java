@@ -1,5 +1,6 @@
 package dev.corrosion.client;
 
+import dev.corrosion.internal.NoAgentException;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
@@ -88,9 +89,7 @@ final class AgentLink implements AutoCloseable {
     private synchronized CorrosionException unreachable() {
         return failure instanceof Handshake.RefusedException refused
                 ? refused
-                : new CorrosionException(
-                        "no agent answers at " + options.agents() + " (" + reason()
-                                + "): start one with 'corrosion agent', or correct corrosion.agent",
+                : new NoAgentException("no agent answers at " + options.agents() + " (" + reason() + ")",
                         failure);
     }
 

@@ -35,6 +35,11 @@ public final class SqliteMessages {
         return KEY_COLUMN + column + " of the replicated table " + table + NOT_NULL;
     }
 
+    /** Returns what the error of a transaction has before SQLite's message, to name the statement that failed. */
+    public static String statementPrefix(int index, int statements) {
+        return statements == 1 ? "" : "statement " + (index + 1) + " of " + statements + ": ";
+    }
+
     /** Recognizes {@link #nullKey} by its text, since SQLite has one code for all errors of triggers. */
     public static boolean isNullKey(String reason) {
         return reason.startsWith(KEY_COLUMN) && reason.endsWith(NOT_NULL);

@@ -1,5 +1,6 @@
 package dev.corrosion.http;
 
+import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
@@ -169,7 +170,7 @@ final class Transactions implements Endpoint {
             return message;
         }
         String place = SqlPlace.before(statements.get(write.statementIndex()).sql(), String.valueOf(sql.getMessage()));
-        int start = statements.size() == 1 ? 0 : message.indexOf(": ") + 2; // after "statement 1 of 2: "
+        int start = SqliteMessages.statementPrefix(write.statementIndex(), statements.size()).length();
         return message.substring(0, start) + place + message.substring(start);
     }
 

@@ -27,7 +27,10 @@ public record Caller(String name, Set<Scope> scopes, Set<String> tables) {
         }
     }
 
-    /** Recognizes the refusal of a token that may not read. The protocol of agents carries no more than its text. */
+    /** 
+     * Recognizes the refusal of a token that may not read, by its text. Released agents send nothing else that tells it from
+     * other errors, so the text must stay as it is.
+     */
     public static boolean lacksScopeRead(Throwable failure) {
         return String.valueOf(failure.getMessage()).contains(LACKS_SCOPE + "read");
     }

@@ -1,5 +1,6 @@
 package dev.corrosion.node.replication;
 
+import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.Timing;
@@ -176,7 +177,7 @@ public final class LocalWriter {
     }
 
     private static WriteException failed(List<Statement> statements, int index, String why, Exception cause) {
-        String which = statements.size() == 1 ? "" : "statement " + (index + 1) + " of " + statements.size() + ": ";
+        String which = SqliteMessages.statementPrefix(index, statements.size());
         return new WriteException(
                 which + why + " in: " + statements.get(index).sql() + " -- nothing was written", index, cause);
     }
