@@ -7,10 +7,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a type, or all types of a package, as not part of the API. They are public only because other packages or a
- * framework need them. Applications should not use them.
+ * Marks a type, a constructor, a method or all types of a package as not part of the API. They are public only because
+ * other packages or a framework need them. Applications should not use them.
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)
-@Target({ElementType.PACKAGE, ElementType.TYPE})
+@Target({ElementType.PACKAGE, ElementType.TYPE, ElementType.CONSTRUCTOR, ElementType.METHOD})
 public @interface Internal {}

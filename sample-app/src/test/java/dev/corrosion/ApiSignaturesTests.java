@@ -11,9 +11,14 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,6 +30,9 @@ class ApiSignaturesTests {
 
     private static final Path ROOT = Path.of("..");
     private static final String CLASSES = "target/classes";
+
+    /** Begins the line that javap prints after each member. */
+    private static final String DESCRIPTOR = "    descriptor: ";
 
     static List<String> modules() throws IOException {
         try (Stream<Path> directories = Files.list(ROOT)) {
@@ -52,14 +60,36 @@ class ApiSignaturesTests {
                 .containsExactlyElementsOf(Files.exists(file) ? Files.readAllLines(file) : List.of());
     }
 
+    /** The files are checked, which the other test compares with the classes. */
+    @Test
+    void apiNamesNoInternalType() throws IOException {
+        Set<String> internal = new HashSet<>();
+        List<String> signatures = new ArrayList<>();
+        for (String module : modules()) {
+            classesOf(ROOT.resolve(module).resolve(CLASSES)).stream()
+                    .filter(type -> !isApi(type))
+                    .forEach(type -> internal.add(type.getName()));
+            Path file = ROOT.resolve(module).resolve("api.txt");
+            signatures.addAll(Files.exists(file) ? Files.readAllLines(file) : List.of());
+        }
+
+        assertThat(signatures)
+                .filteredOn(line -> Stream.of(line.split("[^\\w.$]+")).anyMatch(internal::contains))
+                .as("signatures with internal types; mark them @Internal, or make the type API")
+                .isEmpty();
+    }
+
+    private static JavaClasses classesOf(Path classes) {
+        return new ClassFileImporter().importPath(classes);
+    }
+
     private static List<String> signatures(Path classes) {
-        JavaClasses all = new ClassFileImporter().importPath(classes);
+        JavaClasses all = classesOf(classes);
         assertThat(all).as("classes in %s", classes).isNotEmpty();
         return all.stream()
                 .filter(ApiSignaturesTests::isApi)
-                .map(JavaClass::getName)
-                .sorted()
-                .flatMap(name -> signature(classes, name))
+                .sorted(Comparator.comparing(JavaClass::getName))
+                .flatMap(type -> signature(classes, type))
                 .toList();
     }
 
@@ -72,21 +102,34 @@ class ApiSignaturesTests {
     }
 
     /** Returns the declaration and the sorted members. Of an auto-configuration only the name is API, to exclude it. */
-    private static Stream<String> signature(Path classes, String type) {
+    private static Stream<String> signature(Path classes, JavaClass type) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
         int status = ToolProvider.findFirst("javap")
                 .orElseThrow()
-                .run(out, out, "-protected", "-cp", classes.toString(), type);
+                .run(out, out, "-protected", "-s", "-cp", classes.toString(), type.getName());
         assertThat(status).as(text.toString()).isZero();
-        List<String> lines = text.toString()
-                .lines()
-                .filter(line -> !line.startsWith("Compiled from") && !line.equals("}"))
-                .map(line -> line.replaceAll("java\\.lang\\.(?=[A-Z])| \\{$|;$", ""))
-                .toList();
-        Stream<String> members = type.endsWith("AutoConfiguration")
+        List<String> lines = new ArrayList<>();
+        for (String line : text.toString().lines().toList()) {
+            if (line.startsWith(DESCRIPTOR)) {
+                if (isInternal(type, lines.get(lines.size() - 1), line.substring(DESCRIPTOR.length()))) {
+                    lines.remove(lines.size() - 1);
+                }
+            } else if (!line.isEmpty() && !line.startsWith("Compiled from") && !line.equals("}")) {
+                lines.add(line.replaceAll("java\\.lang\\.(?=[A-Z])| \\{$|;$", ""));
+            }
+        }
+        Stream<String> members = type.getName().endsWith("AutoConfiguration")
                 ? Stream.of()
                 : lines.stream().skip(1);
         return Stream.concat(Stream.of(lines.get(0)), members.sorted());
+    }
+
+    private static boolean isInternal(JavaClass type, String declaration, String descriptor) {
+        return type.getCodeUnits().stream()
+                .filter(unit -> unit.isAnnotatedWith(Internal.class)
+                        && unit.getDescriptor().equals(descriptor))
+                .anyMatch(unit ->
+                        declaration.contains(" " + (unit.isConstructor() ? type.getName() : unit.getName()) + "("));
     }
 }

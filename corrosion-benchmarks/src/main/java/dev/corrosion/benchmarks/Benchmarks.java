@@ -1,7 +1,5 @@
 package dev.corrosion.benchmarks;
 
-import java.nio.file.Path;
-import dev.corrosion.benchmarks.support.Answers;
 import dev.corrosion.benchmarks.backup.BackupBenchmark;
 import dev.corrosion.benchmarks.backup.BackupBenchmarkOptions;
 import dev.corrosion.benchmarks.clients.ClientsBenchmark;
@@ -32,10 +30,12 @@ import dev.corrosion.benchmarks.store.StoreBenchmark;
 import dev.corrosion.benchmarks.store.StoreOptions;
 import dev.corrosion.benchmarks.subscription.SubscriptionBenchmark;
 import dev.corrosion.benchmarks.subscription.SubscriptionOptions;
+import dev.corrosion.benchmarks.support.Answers;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.UsageException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.List;
 
 /** Command line of the benchmarks. */

@@ -1,7 +1,7 @@
 package dev.corrosion.cli;
 
-import dev.corrosion.internal.NoAgentException;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.NoAgentException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -162,9 +162,9 @@ public final class CorrosionCommand implements Runnable {
             } else if (failure instanceof FileSystemException file && file.getReason() == null) {
                 return file.getMessage() + ": " + reason(file);
             } else if (failure instanceof NoAgentException noAgent) {
-return noAgent.messageFor("--agent");
-}
-return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+                return noAgent.messageFor("--agent");
+            }
+            return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         }
 
         private static String reason(FileSystemException failure) {

@@ -1,6 +1,5 @@
 package dev.corrosion.cli;
 
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Locale;
 

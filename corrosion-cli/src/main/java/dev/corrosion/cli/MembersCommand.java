@@ -1,10 +1,10 @@
 package dev.corrosion.cli;
 
-import dev.corrosion.internal.AddressText;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.internal.AddressText;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;

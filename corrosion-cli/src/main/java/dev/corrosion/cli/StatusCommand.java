@@ -1,6 +1,5 @@
 package dev.corrosion.cli;
 
-import dev.corrosion.internal.AddressText;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
@@ -8,6 +7,7 @@ import dev.corrosion.Row;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.diagnosis.Diagnosis;
 import dev.corrosion.client.diagnosis.Finding;
+import dev.corrosion.internal.AddressText;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
@@ -119,8 +119,7 @@ final class StatusCommand extends AgentCommand {
         for (Member member : status.members()) {
             if (member.state() != Member.State.LEFT) {
                 String address = agent.getScheme() + "://"
-                        + AddressText.of(
-                                new InetSocketAddress(member.address().getAddress(), agent.getPort()));
+                        + AddressText.of(new InetSocketAddress(member.address().getAddress(), agent.getPort()));
                 Row row = ask(member, address);
                 rows.add(row);
                 well &= !String.valueOf(row.get("status")).equals("PROBLEM")

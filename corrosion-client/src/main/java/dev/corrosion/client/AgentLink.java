@@ -1,9 +1,9 @@
 package dev.corrosion.client;
 
-import dev.corrosion.internal.NoAgentException;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.NoAgentException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -89,8 +89,7 @@ final class AgentLink implements AutoCloseable {
     private synchronized CorrosionException unreachable() {
         return failure instanceof Handshake.RefusedException refused
                 ? refused
-                : new NoAgentException("no agent answers at " + options.agents() + " (" + reason() + ")",
-                        failure);
+                : new NoAgentException("no agent answers at " + options.agents() + " (" + reason() + ")", failure);
     }
 
     private String reason() {

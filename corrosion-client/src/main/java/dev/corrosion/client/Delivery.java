@@ -2,7 +2,6 @@ package dev.corrosion.client;
 
 import dev.corrosion.internal.Threads;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -16,7 +15,8 @@ final class Delivery {
     /** Number of events of a subscriber that are requested in advance. */
     private static final int PREFETCH = 256;
 
-    private final Scheduler scheduler = Schedulers.fromExecutorService(Executors.newCachedThreadPool(Threads.numbered("corrosion-client")));
+    private final Scheduler scheduler =
+            Schedulers.fromExecutorService(Executors.newCachedThreadPool(Threads.numbered("corrosion-client")));
 
     /** For results that replace each other: the agent keeps the latest one until the subscriber is ready. */
     <T> Flux<T> latest(Flux<T> results) {

@@ -14,7 +14,9 @@ public final class AddressText {
 
     /** Uses the IP address, unless it is unresolved. */
     public static String numeric(InetSocketAddress address) {
-        return address.isUnresolved() ? of(address) : bracketed(address.getAddress().getHostAddress()) + ":" + address.getPort();
+        return address.isUnresolved()
+                ? of(address)
+                : bracketed(address.getAddress().getHostAddress()) + ":" + address.getPort();
     }
 
     /** Returns a host as it stands in a URI. */

@@ -1,8 +1,6 @@
 package dev.corrosion.sql;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,7 +110,10 @@ public final class InsertStatement {
 
     /** Records that this node is part of a cluster, or is meant to be. */
     public static void markClustered(Connection connection) throws SQLException {
-        PlainSql.update(connection, "INSERT INTO __corrosion_meta (name, value) VALUES (?, 1) ON CONFLICT DO NOTHING", CLUSTERED);
+        PlainSql.update(
+                connection,
+                "INSERT INTO __corrosion_meta (name, value) VALUES (?, 1) ON CONFLICT DO NOTHING",
+                CLUSTERED);
     }
 
     /** Returns whether the node of this database, which may be empty, has had or expected peers. */
@@ -145,8 +146,12 @@ public final class InsertStatement {
     }
 
     private static List<Column> columns(Connection connection, String table) throws SQLException {
-        return PlainSql.list(connection, "SELECT c.name, c.pk, upper(c.type) = 'INTEGER' AND NOT l.wr, c.hidden FROM pragma_table_xinfo(?1) c"
-+ " JOIN pragma_table_list(?1) l WHERE l.schema = 'main' AND l.type = 'table'", row -> new Column(row.getString(1), row.getInt(2) > 0, row.getBoolean(3), row.getInt(4) > 0), table);
+        return PlainSql.list(
+                connection,
+                "SELECT c.name, c.pk, upper(c.type) = 'INTEGER' AND NOT l.wr, c.hidden FROM pragma_table_xinfo(?1) c"
+                        + " JOIN pragma_table_list(?1) l WHERE l.schema = 'main' AND l.type = 'table'",
+                row -> new Column(row.getString(1), row.getInt(2) > 0, row.getBoolean(3), row.getInt(4) > 0),
+                table);
     }
 
     /** Returns the column that SQLite fills if the statement does not: a primary key of one INTEGER column. */

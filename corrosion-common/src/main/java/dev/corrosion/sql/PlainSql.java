@@ -1,7 +1,6 @@
 package dev.corrosion.sql;
 
 import dev.corrosion.Row;
-import org.jspecify.annotations.Nullable;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -9,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the product's own statements, where they are too rare to be kept prepared. */
 public final class PlainSql {
@@ -38,7 +38,8 @@ public final class PlainSql {
         }
     }
 
-    public static void forEach(Connection connection, String sql, Action action, Object... parameters) throws SQLException {
+    public static void forEach(Connection connection, String sql, Action action, Object... parameters)
+            throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql);
                 ResultSet row = bind(statement, parameters).executeQuery()) {
             while (row.next()) {
@@ -47,7 +48,8 @@ public final class PlainSql {
         }
     }
 
-    public static <T> List<T> list(Connection connection, String sql, Mapping<T> mapping, Object... parameters) throws SQLException {
+    public static <T> List<T> list(Connection connection, String sql, Mapping<T> mapping, Object... parameters)
+            throws SQLException {
         List<T> rows = new ArrayList<>();
         forEach(connection, sql, row -> rows.add(mapping.map(row)), parameters);
         return rows;

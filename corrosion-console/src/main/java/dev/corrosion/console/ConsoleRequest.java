@@ -13,17 +13,19 @@ record ConsoleRequest(
         ApiRequest request,
         String path,
         boolean isTrusted,
-        @Nullable Set<Scope> granted, @Nullable Mono<byte[]> keptBody) implements ApiRequest {
+        @Nullable Set<Scope> granted,
+        @Nullable Mono<byte[]> keptBody)
+        implements ApiRequest {
 
     /** The application may authenticate its users by the header Authorization. */
     static final String TOKEN = "x-corrosion-token";
 
     ConsoleRequest(ApiRequest request, String path, boolean isTrusted, @Nullable Set<Scope> granted) {
-this(request, path, isTrusted, granted, null);
-}
+        this(request, path, isTrusted, granted, null);
+    }
 
-@Override
-public String method() {
+    @Override
+    public String method() {
         return request.method();
     }
 
@@ -50,10 +52,11 @@ public String method() {
 
     ConsoleRequest at(String other) {
         return new ConsoleRequest(request, other, isTrusted, granted, keptBody);
-}
+    }
 
-/** Returns this request with a body that two handlers can read. */
-ConsoleRequest keepingBody(long maxBytes) {
-return new ConsoleRequest(request, path, isTrusted, granted, body(maxBytes).cache());
-}
+    /** Returns this request with a body that two handlers can read. */
+    ConsoleRequest keepingBody(long maxBytes) {
+        return new ConsoleRequest(
+                request, path, isTrusted, granted, body(maxBytes).cache());
+    }
 }

@@ -1,9 +1,9 @@
 package dev.corrosion.console;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.Corrosion;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.http.ApiException;
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

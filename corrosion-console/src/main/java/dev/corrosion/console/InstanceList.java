@@ -1,12 +1,10 @@
 package dev.corrosion.console;
 
-import dev.corrosion.sql.PlainSql;
-import dev.corrosion.Row;
 import dev.corrosion.client.diagnosis.CallReason;
 import dev.corrosion.http.ApiExtension.Call;
+import dev.corrosion.sql.PlainSql;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

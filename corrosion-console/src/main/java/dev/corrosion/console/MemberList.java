@@ -1,10 +1,10 @@
 package dev.corrosion.console;
 
-import dev.corrosion.internal.AddressText;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.http.ApiExtension.Call;
+import dev.corrosion.internal.AddressText;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.corrosion.console;
 
-import dev.corrosion.internal.AddressText;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
@@ -9,6 +8,7 @@ import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
 import dev.corrosion.http.ApiExtension.Permissions;
+import dev.corrosion.internal.AddressText;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

@@ -34,7 +34,9 @@ final class Page {
      */
     static <T> Fields ofQuery(List<T> rows, Function<T, String> cursor) {
         boolean more = rows.size() > SIZE;
-        return new Fields().with("next", more ? cursor.apply(rows.get(SIZE - 1)) : null).with("rows", more ? rows.subList(0, SIZE) : rows);
+        return new Fields()
+                .with("next", more ? cursor.apply(rows.get(SIZE - 1)) : null)
+                .with("rows", more ? rows.subList(0, SIZE) : rows);
     }
 
     private static int number(Call call, String name) {

@@ -1,7 +1,7 @@
 package dev.corrosion.crdt;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ledger.Fingerprint;
+import dev.corrosion.sql.PlainSql;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -87,7 +87,11 @@ public final class ComparedTable {
 
     private static Map<String, Integer> ids(Connection connection, long table) throws SQLException {
         Map<String, Integer> ids = new HashMap<>();
-        PlainSql.forEach(connection, "SELECT name, id FROM __corrosion_column WHERE tbl = ? AND name IS NOT NULL", row -> ids.put(row.getString(1), row.getInt(2)), table);
+        PlainSql.forEach(
+                connection,
+                "SELECT name, id FROM __corrosion_column WHERE tbl = ? AND name IS NOT NULL",
+                row -> ids.put(row.getString(1), row.getInt(2)),
+                table);
         return ids;
     }
 

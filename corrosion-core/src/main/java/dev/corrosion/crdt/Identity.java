@@ -1,13 +1,11 @@
 package dev.corrosion.crdt;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ActorId;
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,12 +43,13 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
         Long noted = InternalTables.meta(connection, VERSION);
         long last = noted == null ? 0 : noted;
         for (long table : PlainSql.list(connection, "SELECT id FROM __corrosion_table", row -> row.getLong(1))) {
-for (String clock : List.of(ClockTables.rows(table), ClockTables.cells(table))) {
-String select = "SELECT max(version) FROM " + clock + " WHERE actor = (SELECT value FROM __corrosion_meta WHERE name = ?)";
-last = Math.max(last, PlainSql.number(connection, select, SELF));
-}
-}
-return last;
+            for (String clock : List.of(ClockTables.rows(table), ClockTables.cells(table))) {
+                String select = "SELECT max(version) FROM " + clock
+                        + " WHERE actor = (SELECT value FROM __corrosion_meta WHERE name = ?)";
+                last = Math.max(last, PlainSql.number(connection, select, SELF));
+            }
+        }
+        return last;
     }
 
     /**
@@ -85,13 +84,14 @@ return last;
             throw new SQLException("the database has no identity");
         }
         PreviousIdentity previous = new PreviousIdentity(actor(connection, self), lastVersion(connection));
-        PlainSql.update(connection, "INSERT INTO __corrosion_actor (actor) VALUES (?) ON CONFLICT DO NOTHING", actor.bytes());
+        PlainSql.update(
+                connection, "INSERT INTO __corrosion_actor (actor) VALUES (?) ON CONFLICT DO NOTHING", actor.bytes());
         PlainSql.execute(
                 connection,
                 "DELETE FROM __corrosion_meta WHERE name IN ('" + RENEW + "', '" + PREVIOUS_ACTOR + "', '"
                         + PREVIOUS_VERSION + "')");
         long number = PlainSql.number(connection, "SELECT id FROM __corrosion_actor WHERE actor = ?", actor.bytes());
-InternalTables.putMeta(connection, SELF, number);
+        InternalTables.putMeta(connection, SELF, number);
         InternalTables.putMeta(connection, VERSION, version);
         return previous;
     }
@@ -116,8 +116,11 @@ InternalTables.putMeta(connection, SELF, number);
     }
 
     private static long insert(Connection connection, ActorId actor) throws SQLException {
-        return PlainSql.number(connection, "INSERT INTO __corrosion_actor (id, actor) SELECT coalesce(max(id) + 1, 0), ? FROM __corrosion_actor"
-+ " RETURNING id", actor.bytes());
+        return PlainSql.number(
+                connection,
+                "INSERT INTO __corrosion_actor (id, actor) SELECT coalesce(max(id) + 1, 0), ? FROM __corrosion_actor"
+                        + " RETURNING id",
+                actor.bytes());
     }
 
     private static ActorId actor(Connection connection, long number) throws SQLException {

@@ -1,7 +1,7 @@
 package dev.corrosion.jdbc;
 
-import dev.corrosion.internal.Threads;
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.internal.Threads;
 import dev.corrosion.store.Database;
 import java.sql.SQLException;
 import java.util.List;
@@ -49,9 +49,7 @@ public final class DataSources implements AutoCloseable {
         this.transactions = transactions;
         // Tasks are only discarded after close(), which has revoked everything.
         this.timer = new ScheduledThreadPoolExecutor(
-                1,
-                Threads.named("corrosion-jdbc"),
-                new ThreadPoolExecutor.DiscardPolicy());
+                1, Threads.named("corrosion-jdbc"), new ThreadPoolExecutor.DiscardPolicy());
         timer.setRemoveOnCancelPolicy(true);
         this.readers = new JdbcReaderPool(() -> database.openReader(JdbcReaderPool.CACHE_KIB), timer);
         database.registerReaders(readers);

@@ -1,8 +1,8 @@
 package dev.corrosion.jdbc;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.PausableReaders;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package dev.corrosion.ledger;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ActorId;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -80,7 +80,11 @@ public final class Ledger {
      * that identity. Only the first call for an actor has an effect.
      */
     public static void adopt(Connection connection, ActorId actor, long version) throws SQLException {
-        PlainSql.update(connection, "INSERT INTO __corrosion_heads VALUES (?, ?) ON CONFLICT DO NOTHING", actor.bytes(), version);
+        PlainSql.update(
+                connection,
+                "INSERT INTO __corrosion_heads VALUES (?, ?) ON CONFLICT DO NOTHING",
+                actor.bytes(),
+                version);
     }
 
     /** Deletes the entries of an actor that becomes the local one, or is gone. */

@@ -1,13 +1,12 @@
 package dev.corrosion.ledger;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ActorId;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,9 +26,11 @@ public final class PartialVersions {
 
     /** Creates the table if it does not exist. */
     public static void createTable(Connection connection) throws SQLException {
-        PlainSql.execute(connection, "CREATE TABLE IF NOT EXISTS __corrosion_partial"
-+ "(actor BLOB, version INTEGER, from_seq INTEGER, to_seq INTEGER NOT NULL, last INTEGER NOT NULL,"
-+ " received_at INTEGER NOT NULL, part BLOB NOT NULL, PRIMARY KEY (actor, version, from_seq, to_seq)) WITHOUT ROWID");
+        PlainSql.execute(
+                connection,
+                "CREATE TABLE IF NOT EXISTS __corrosion_partial"
+                        + "(actor BLOB, version INTEGER, from_seq INTEGER, to_seq INTEGER NOT NULL, last INTEGER NOT NULL,"
+                        + " received_at INTEGER NOT NULL, part BLOB NOT NULL, PRIMARY KEY (actor, version, from_seq, to_seq)) WITHOUT ROWID");
     }
 
     /**
@@ -48,8 +49,8 @@ public final class PartialVersions {
             byte[] part)
             throws SQLException {
         String insert = "INSERT INTO __corrosion_partial VALUES (?, ?, ?, ?, ?, ?, ?)"
-+ " ON CONFLICT DO UPDATE SET last = excluded.last, part = excluded.part";
-PlainSql.update(connection, insert, actor.bytes(), version, fromSeq, toSeq, last, receivedAt, part);
+                + " ON CONFLICT DO UPDATE SET last = excluded.last, part = excluded.part";
+        PlainSql.update(connection, insert, actor.bytes(), version, fromSeq, toSeq, last, receivedAt, part);
     }
 
     /** Returns whether any parts are stored. */
@@ -85,13 +86,13 @@ PlainSql.update(connection, insert, actor.bytes(), version, fromSeq, toSeq, last
     public static void read(Connection connection, ActorId actor, long version, PartConsumer consumer)
             throws SQLException {
         String select = "SELECT part FROM __corrosion_partial" + KEY + " ORDER BY from_seq, to_seq";
-PlainSql.forEach(connection, select, row -> consumer.accept(row.getBytes(1)), actor.bytes(), version);
+        PlainSql.forEach(connection, select, row -> consumer.accept(row.getBytes(1)), actor.bytes(), version);
     }
 
     /** Deletes all parts of the versions from first to last. */
     public static void remove(Connection connection, ActorId actor, long first, long last) throws SQLException {
         String delete = "DELETE FROM __corrosion_partial WHERE actor = ? AND version BETWEEN ? AND ?";
-PlainSql.update(connection, delete, actor.bytes(), first, last);
+        PlainSql.update(connection, delete, actor.bytes(), first, last);
     }
 
     /** Deletes all parts of all versions; they are fetched again. */
@@ -102,7 +103,11 @@ PlainSql.update(connection, delete, actor.bytes(), first, last);
     /** Returns the incomplete versions by actor, with the time of their first part in milliseconds since 1970. */
     public static Map<ActorId, SortedMap<Long, Long>> list(Connection connection) throws SQLException {
         Map<ActorId, SortedMap<Long, Long>> versions = new TreeMap<>();
-        PlainSql.forEach(connection, "SELECT actor, version, min(received_at) FROM __corrosion_partial GROUP BY 1, 2", row -> versions.computeIfAbsent(ActorId.of(row.getBytes(1)), id -> new TreeMap<>()).put(row.getLong(2), row.getLong(3)));
+        PlainSql.forEach(
+                connection,
+                "SELECT actor, version, min(received_at) FROM __corrosion_partial GROUP BY 1, 2",
+                row -> versions.computeIfAbsent(ActorId.of(row.getBytes(1)), id -> new TreeMap<>())
+                        .put(row.getLong(2), row.getLong(3)));
         return versions;
     }
 

@@ -1,9 +1,9 @@
 package dev.corrosion.node;
 
-import dev.corrosion.internal.Threads;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Synchronous;
+import dev.corrosion.internal.Threads;
 import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.Host;
@@ -27,7 +27,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
@@ -74,7 +73,12 @@ public final class ProcessHost implements Host {
     @Override
     public ExecutorService newExecutor(String name, int threads, int queued) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(queued), Threads.numbered("corrosion-" + name));
+                threads,
+                threads,
+                1,
+                TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(queued),
+                Threads.numbered("corrosion-" + name));
         executor.allowCoreThreadTimeOut(true);
         return executor;
     }

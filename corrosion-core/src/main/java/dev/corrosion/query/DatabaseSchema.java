@@ -1,13 +1,10 @@
 package dev.corrosion.query;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.Affinity;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -49,29 +46,37 @@ final class DatabaseSchema {
     }
 
     static DatabaseSchema read(Connection connection) throws SQLException {
-boolean utf8 = PlainSql.texts(connection, "PRAGMA encoding").stream().anyMatch("UTF-8"::equalsIgnoreCase);
-DatabaseSchema catalog = new DatabaseSchema(version(connection), utf8);
-catalog.owners.put(1L, SCHEMA_TABLE);
-PlainSql.forEach(connection, "SELECT type, name, tbl_name, rootpage, sql FROM sqlite_schema", row -> {
-if (row.getString(1).equals("view")) {
-catalog.views.put(SqlNames.lower(row.getString(2)), Objects.requireNonNullElse(row.getString(5), ""));
-} else if (row.getLong(4) > 0) {
-catalog.owners.put(row.getLong(4), SqlNames.lower(row.getString(3)));
-}
-});
-PlainSql.forEach(connection, "SELECT name, narg FROM pragma_function_list WHERE type <> 's'", row -> catalog.aggregates.add(aggregate(SqlNames.lower(row.getString(1)), row.getInt(2))));
-String indexed = "SELECT s.rootpage, i.name FROM sqlite_schema s,"
-+ " pragma_index_xinfo(s.name) i WHERE s.type = 'index' AND i.cid <> -1";
-PlainSql.forEach(connection, indexed, row -> {
-String column = row.getString(2);
-catalog.indexes.computeIfAbsent(row.getLong(1), root -> new HashSet<>()).add(column == null ? null : SqlNames.lower(column));
-});
-Map<String, Kind> kinds = new TreeMap<>();
-PlainSql.forEach(connection, "SELECT name, strict FROM pragma_table_list WHERE schema = 'main' AND type = 'table'", row -> kinds.put(row.getString(1), new Kind(row.getBoolean(2))));
-for (Map.Entry<String, Kind> kind : kinds.entrySet()) {
-catalog.tables.put(SqlNames.lower(kind.getKey()), table(connection, kind.getKey(), kind.getValue()));
-}
-return catalog;
+        boolean utf8 = PlainSql.texts(connection, "PRAGMA encoding").stream().anyMatch("UTF-8"::equalsIgnoreCase);
+        DatabaseSchema catalog = new DatabaseSchema(version(connection), utf8);
+        catalog.owners.put(1L, SCHEMA_TABLE);
+        PlainSql.forEach(connection, "SELECT type, name, tbl_name, rootpage, sql FROM sqlite_schema", row -> {
+            if (row.getString(1).equals("view")) {
+                catalog.views.put(SqlNames.lower(row.getString(2)), Objects.requireNonNullElse(row.getString(5), ""));
+            } else if (row.getLong(4) > 0) {
+                catalog.owners.put(row.getLong(4), SqlNames.lower(row.getString(3)));
+            }
+        });
+        PlainSql.forEach(
+                connection,
+                "SELECT name, narg FROM pragma_function_list WHERE type <> 's'",
+                row -> catalog.aggregates.add(aggregate(SqlNames.lower(row.getString(1)), row.getInt(2))));
+        String indexed = "SELECT s.rootpage, i.name FROM sqlite_schema s,"
+                + " pragma_index_xinfo(s.name) i WHERE s.type = 'index' AND i.cid <> -1";
+        PlainSql.forEach(connection, indexed, row -> {
+            String column = row.getString(2);
+            catalog.indexes
+                    .computeIfAbsent(row.getLong(1), root -> new HashSet<>())
+                    .add(column == null ? null : SqlNames.lower(column));
+        });
+        Map<String, Kind> kinds = new TreeMap<>();
+        PlainSql.forEach(
+                connection,
+                "SELECT name, strict FROM pragma_table_list WHERE schema = 'main' AND type = 'table'",
+                row -> kinds.put(row.getString(1), new Kind(row.getBoolean(2))));
+        for (Map.Entry<String, Kind> kind : kinds.entrySet()) {
+            catalog.tables.put(SqlNames.lower(kind.getKey()), table(connection, kind.getKey(), kind.getValue()));
+        }
+        return catalog;
     }
 
     long version() {
@@ -115,15 +120,15 @@ return catalog;
         List<Column> columns = new ArrayList<>();
         List<KeyPart> parts = new ArrayList<>();
         PlainSql.Action add = row -> {
-String type = Objects.requireNonNullElse(row.getString(2), "");
-int hidden = row.getInt(4);
-Affinity affinity = Affinity.of(type, kind.strict());
-columns.add(new Column(row.getString(1), affinity, hidden == 1, hidden >= 2));
-if (row.getInt(3) > 0) {
-parts.add(new KeyPart(row.getInt(3), row.getString(1)));
-}
-};
-PlainSql.forEach(connection, "SELECT name, type, pk, hidden FROM pragma_table_xinfo(?)", add, name);
+            String type = Objects.requireNonNullElse(row.getString(2), "");
+            int hidden = row.getInt(4);
+            Affinity affinity = Affinity.of(type, kind.strict());
+            columns.add(new Column(row.getString(1), affinity, hidden == 1, hidden >= 2));
+            if (row.getInt(3) > 0) {
+                parts.add(new KeyPart(row.getInt(3), row.getString(1)));
+            }
+        };
+        PlainSql.forEach(connection, "SELECT name, type, pk, hidden FROM pragma_table_xinfo(?)", add, name);
         parts.sort(Comparator.comparingInt(KeyPart::position));
         return new Table(name, List.copyOf(columns), key(connection, name, parts));
     }

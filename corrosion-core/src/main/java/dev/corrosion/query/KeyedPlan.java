@@ -66,15 +66,25 @@ record KeyedPlan(
         return selecting(connection, catalog, parts, selected, expressions.size(), SortOrder.NONE);
     }
 
-    private static KeyedPlan selecting(Connection connection, DatabaseSchema catalog, SelectParts parts, List<String> selected, int columns, SortOrder order) throws SQLException {
-List<String> independent = new ArrayList<>(); boolean separately = splitWhere(parts, independent);
+    private static KeyedPlan selecting(
+            Connection connection,
+            DatabaseSchema catalog,
+            SelectParts parts,
+            List<String> selected,
+            int columns,
+            SortOrder order)
+            throws SQLException {
+        List<String> independent = new ArrayList<>();
+        boolean separately = splitWhere(parts, independent);
         Map<Integer, List<Equality>> equalities = new Equalities(connection, parts).find();
         return new KeyedPlan(
                 "SELECT " + String.join(", ", selected) + " FROM ",
                 parts.from(),
                 parts.where(),
                 parts.sources(),
-                columns, parts.parameters(), order,
+                columns,
+                parts.parameters(),
+                order,
                 independent.isEmpty() ? null : String.join(" AND ", independent),
                 separately,
                 equalities,

@@ -1,9 +1,9 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.protocol.KnownTables;
 import dev.corrosion.protocol.TableDeclaration;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.nio.ByteBuffer;
 import java.sql.Connection;

@@ -1,6 +1,5 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.PlainSql;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.SchemaPlan.AddColumn;
@@ -17,6 +16,7 @@ import dev.corrosion.crdt.Replica;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.schema.TableColumns.Column;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

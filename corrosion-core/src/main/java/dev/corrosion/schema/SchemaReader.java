@@ -1,12 +1,12 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
 import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.schema.DeclaredSchema.Other;
 import dev.corrosion.schema.DeclaredSchema.Table;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;

@@ -1,10 +1,10 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.PlainSql;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.protocol.TableShape;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;

@@ -1,14 +1,13 @@
 package dev.corrosion.store;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Synchronous;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.OpeningException.Reason;
 import dev.corrosion.memory.Heap;
+import dev.corrosion.sql.PlainSql;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
@@ -138,9 +137,9 @@ final class ConnectionFactory {
      */
     private static void requireWal(Connection connection) throws SQLException {
         if (PlainSql.texts(connection, "PRAGMA journal_mode").stream().noneMatch("wal"::equalsIgnoreCase)) {
-throw new SQLException("the file system does not support SQLite's WAL mode; use a local disk");
-}
-PlainSql.execute(connection, "SELECT count(*) FROM sqlite_schema");
+            throw new SQLException("the file system does not support SQLite's WAL mode; use a local disk");
+        }
+        PlainSql.execute(connection, "SELECT count(*) FROM sqlite_schema");
     }
 
     /**
@@ -149,14 +148,14 @@ PlainSql.execute(connection, "SELECT count(*) FROM sqlite_schema");
      */
     private static void requireApplicationId(Connection connection) throws SQLException {
         long id = PlainSql.number(connection, "PRAGMA application_id");
-            if (id != 0 && id != APPLICATION_ID) {
-                throw new SQLException("it belongs to another application, with application_id " + id + "; give the"
-                        + " node a file of its own. To replicate this file together with that application, reset"
-                        + " the ID with `PRAGMA application_id = 0`");
-            }
-            if (id == 0) {
-PlainSql.execute(connection, "PRAGMA application_id = " + APPLICATION_ID);
-}
+        if (id != 0 && id != APPLICATION_ID) {
+            throw new SQLException("it belongs to another application, with application_id " + id + "; give the"
+                    + " node a file of its own. To replicate this file together with that application, reset"
+                    + " the ID with `PRAGMA application_id = 0`");
+        }
+        if (id == 0) {
+            PlainSql.execute(connection, "PRAGMA application_id = " + APPLICATION_ID);
+        }
     }
 
     private static CorrosionException closeAfter(Path file, SQLException e, Connection connection) {

@@ -1,15 +1,13 @@
 package dev.corrosion.store;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConfig;

@@ -1,11 +1,11 @@
 package dev.corrosion.store;
 
-import dev.corrosion.sql.PlainSql;
 import static dev.corrosion.sql.SqlNames.literal;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package dev.corrosion.subscription;
 
-import dev.corrosion.internal.Threads;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
@@ -15,6 +14,7 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.internal.Threads;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.query.Evaluation;
 import dev.corrosion.query.QueryEngine;
@@ -37,7 +37,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

@@ -1,7 +1,7 @@
 package dev.corrosion.discovery;
 
-import dev.corrosion.internal.AddressText;
 import dev.corrosion.Internal;
+import dev.corrosion.internal.AddressText;
 import java.net.URI;
 import java.net.URISyntaxException;
 

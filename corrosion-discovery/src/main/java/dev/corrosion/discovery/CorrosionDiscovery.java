@@ -2,6 +2,7 @@ package dev.corrosion.discovery;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.discovery.internal.CatalogRow;
 import dev.corrosion.discovery.internal.LiveCatalog;
@@ -68,6 +69,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
     }
 
     /** For the auto-configuration, whose beans share one catalogue; not part of the API. */
+    @Internal
     public CorrosionDiscovery(
             Corrosion corrosion, LiveStreams liveStreams, DiscoveryOptions options, LiveCatalog source) {
         this(corrosion, liveStreams, options, source, false);

@@ -1,7 +1,7 @@
 package dev.corrosion.discovery;
 
-import dev.corrosion.internal.Threads;
 import dev.corrosion.discovery.CorrosionDiscovery.Listening;
+import dev.corrosion.internal.Threads;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

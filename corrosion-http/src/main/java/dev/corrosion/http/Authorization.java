@@ -4,7 +4,6 @@ import dev.corrosion.internal.Sha256;
 import dev.corrosion.internal.access.Caller;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -78,6 +77,6 @@ final class Authorization {
     }
 
     private static byte[] digest(String secret) {
-return Sha256.newDigest().digest(secret.getBytes(StandardCharsets.UTF_8));
+        return Sha256.newDigest().digest(secret.getBytes(StandardCharsets.UTF_8));
     }
 }

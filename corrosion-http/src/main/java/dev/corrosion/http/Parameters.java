@@ -1,7 +1,7 @@
 package dev.corrosion.http;
 
-import java.util.function.Function;
 import java.time.Duration;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Parses query parameters and the content type of requests. */
@@ -20,28 +20,29 @@ final class Parameters {
 
     /** Returns an integer that is not negative; null if it is not set. */
     static @Nullable Long number(ApiRequest request, String name) {
-return notNegative(request, name, "integer", Long::valueOf);
+        return notNegative(request, name, "integer", Long::valueOf);
     }
 
     /** Returns a finite number that is not negative; null if it is not set. */
     static @Nullable Double real(ApiRequest request, String name) {
-return notNegative(request, name, "number", Double::valueOf);
+        return notNegative(request, name, "number", Double::valueOf);
     }
 
-    private static <T extends Number> @Nullable T notNegative(ApiRequest request, String name, String kind, Function<String, T> parser) {
-String text = request.query().get(name);
-if (text == null || text.isEmpty()) {
-return null;
-}
-try {
-T value = parser.apply(text);
-if (value.doubleValue() >= 0 && Double.isFinite(value.doubleValue())) {
-return value;
-}
-} catch (NumberFormatException e) {
-// same error as for a negative or infinite number
-}
-throw ApiException.badRequest("parameter " + name + " must be a non-negative " + kind + ": " + text);
+    private static <T extends Number> @Nullable T notNegative(
+            ApiRequest request, String name, String kind, Function<String, T> parser) {
+        String text = request.query().get(name);
+        if (text == null || text.isEmpty()) {
+            return null;
+        }
+        try {
+            T value = parser.apply(text);
+            if (value.doubleValue() >= 0 && Double.isFinite(value.doubleValue())) {
+                return value;
+            }
+        } catch (NumberFormatException e) {
+            // same error as for a negative or infinite number
+        }
+        throw ApiException.badRequest("parameter " + name + " must be a non-negative " + kind + ": " + text);
     }
 
     static boolean flag(ApiRequest request, String name) {

@@ -1,6 +1,5 @@
 package dev.corrosion.http;
 
-import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
@@ -12,6 +11,7 @@ import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.WriteAccess;
 import dev.corrosion.memory.HeapFullException;
+import dev.corrosion.sql.SqliteMessages;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -170,7 +170,8 @@ final class Transactions implements Endpoint {
             return message;
         }
         String place = SqlPlace.before(statements.get(write.statementIndex()).sql(), String.valueOf(sql.getMessage()));
-        int start = SqliteMessages.statementPrefix(write.statementIndex(), statements.size()).length();
+        int start = SqliteMessages.statementPrefix(write.statementIndex(), statements.size())
+                .length();
         return message.substring(0, start) + place + message.substring(start);
     }
 

@@ -7,7 +7,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -28,7 +27,12 @@ final class Workers implements AutoCloseable {
     /** @param requests maximum number of concurrent requests. Each has one task in the pool and may leave another one behind */
     Workers(int requests) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(2 * requests), Threads.numbered("corrosion-http"));
+                THREADS,
+                THREADS,
+                1,
+                TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(2 * requests),
+                Threads.numbered("corrosion-http"));
         pool.allowCoreThreadTimeOut(true);
         this.executor = pool;
         this.scheduler = Schedulers.fromExecutor(pool, true);

@@ -1,14 +1,10 @@
 package dev.corrosion.test;
 
-import org.springframework.util.FileSystemUtils;
 import dev.corrosion.CorrosionException;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
-import org.jspecify.annotations.Nullable;
+import org.springframework.util.FileSystemUtils;
 
 /** Temporary directory that is deleted after the test. */
 record TemporaryDirectory(Path path) {

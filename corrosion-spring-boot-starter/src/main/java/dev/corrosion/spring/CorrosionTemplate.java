@@ -5,6 +5,7 @@ import dev.corrosion.Acknowledgement;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionOptions;
@@ -67,6 +68,7 @@ public final class CorrosionTemplate implements AutoCloseable {
     }
 
     /** Creates a template with observations of its transactions and queries. */
+    @Internal
     public CorrosionTemplate(
             Corrosion corrosion,
             LiveStreams liveStreams,

@@ -1,11 +1,11 @@
 package dev.corrosion.spring;
 
-import java.util.TreeMap;
 import dev.corrosion.Internal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.json.JsonParseException;
 import org.springframework.boot.json.JsonParser;

@@ -9,7 +9,6 @@ import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +37,7 @@ public final class CostNode implements Answers.Answerer {
     }
 
     @Override
-public String answer(String question, List<String> words) throws InterruptedException {
+    public String answer(String question, List<String> words) throws InterruptedException {
         return switch (question) {
             case "open" -> open(words);
             case "members" -> Nodes.awaitMembers(node(), Integer.parseInt(words.get(0)));

@@ -1,10 +1,10 @@
 package dev.corrosion.benchmarks.cost;
 
-import dev.corrosion.internal.Threads;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.ProcessGroup;
 import dev.corrosion.benchmarks.support.Report;
+import dev.corrosion.internal.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -1,22 +1,16 @@
 package dev.corrosion.benchmarks.discovery;
 
-import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
+import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.benchmarks.support.ProcessGroup;
 import dev.corrosion.benchmarks.support.Report;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.IntStream;
 import org.springframework.util.StringUtils;
 
 /** Measures registrations, lookups and blocking queries of Consul's API, in processes that have just started. */
@@ -84,12 +78,12 @@ public final class ConsulApiBenchmark {
         long cpu = processes.cpuNanos();
         long start = System.nanoTime();
         Parallel.run(WRITERS, number -> {
-try (HttpConnection connection = new HttpConnection(ports.get(number % NODES))) {
-for (int i = number; i < options.registrations(); i += WRITERS) {
-register(connection, "s" + i / INSTANCES_OF_SERVICE, i);
-}
-}
-});
+            try (HttpConnection connection = new HttpConnection(ports.get(number % NODES))) {
+                for (int i = number; i < options.registrations(); i += WRITERS) {
+                    register(connection, "s" + i / INSTANCES_OF_SERVICE, i);
+                }
+            }
+        });
         awaitServices("s", options.registrations());
         report.line("register.time", "%.1f s", (System.nanoTime() - start) / 1e9);
         report.line("register.cpu", "%.2f ms", (processes.cpuNanos() - cpu) / 1e6 / options.registrations());
@@ -131,12 +125,12 @@ register(connection, "s" + i / INSTANCES_OF_SERVICE, i);
         LongAdder answers = new LongAdder();
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(options.seconds());
         Parallel.run(READERS, number -> {
-try (HttpConnection connection = new HttpConnection(ports.get(ASKED))) {
-            while (System.nanoTime() - end < 0) {
-                connection.get(path);
-                answers.increment();
-}
-}
+            try (HttpConnection connection = new HttpConnection(ports.get(ASKED))) {
+                while (System.nanoTime() - end < 0) {
+                    connection.get(path);
+                    answers.increment();
+                }
+            }
         });
         report.line("lookup." + name, "%d/s", answers.sum() / options.seconds());
     }

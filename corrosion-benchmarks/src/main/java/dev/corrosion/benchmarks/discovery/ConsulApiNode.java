@@ -12,7 +12,6 @@ import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -40,12 +39,12 @@ public final class ConsulApiNode implements Answers.Answerer {
     }
 
     @Override
-public String answer(String question, List<String> words) {
+    public String answer(String question, List<String> words) {
         return switch (question) {
             case "open" -> open(words);
             case "fill" -> fill(Integer.parseInt(words.get(0)));
             case "usage" -> Usage.now(Map.of("heap", 0L)).toLine();
-            
+
             default -> throw new IllegalArgumentException("unknown request");
         };
     }

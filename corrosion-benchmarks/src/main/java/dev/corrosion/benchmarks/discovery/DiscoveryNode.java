@@ -9,7 +9,6 @@ import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.CorrosionDiscoveryClient;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +49,7 @@ public final class DiscoveryNode implements Answers.Answerer {
     static class Application {}
 
     @Override
-public String answer(String question, List<String> words) throws InterruptedException {
+    public String answer(String question, List<String> words) throws InterruptedException {
         return switch (question) {
             case "open" -> open(words);
             case "await-members" -> Nodes.awaitMembers(corrosion(), Integer.parseInt(words.get(0)));
@@ -62,7 +61,7 @@ public String answer(String question, List<String> words) throws InterruptedExce
             case "await-instances" -> found(Integer.parseInt(words.get(0)));
             case "lookup" -> new LookupCost(bean(CorrosionDiscoveryClient.class)).toLine();
             case "head" -> Long.toString(Nodes.head(corrosion()));
-            
+
             case "usage" -> Usage.now(corrosion().status().counters()).toLine();
             default -> throw new IllegalArgumentException("unknown request");
         };

@@ -1,23 +1,17 @@
 package dev.corrosion.benchmarks.propagation;
 
-import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.ActorId;
 import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.benchmarks.support.Answers;
 import dev.corrosion.benchmarks.support.Nodes;
+import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.benchmarks.support.Usage;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +52,7 @@ public final class PropagationNode implements Answers.Answerer {
     }
 
     @Override
-public String answer(String question, List<String> words) throws InterruptedException {
+    public String answer(String question, List<String> words) throws InterruptedException {
         return switch (question) {
             case "open" -> open(words);
             case "await-members" -> Nodes.awaitMembers(node(), Integer.parseInt(words.get(0)));
@@ -68,7 +62,7 @@ public String answer(String question, List<String> words) throws InterruptedExce
             case "visibility" -> sightings().report(Duration.ofSeconds(number(words, 0)));
             case "saturate" -> saturate(number(words, 0), Duration.ofSeconds(number(words, 1)), (int) number(words, 2));
             case "await-versions" -> arrived(Duration.ofSeconds(number(words, 0)), words.subList(1, words.size()));
-            
+
             case "usage" -> Usage.now(node().status().counters()).toLine();
             default -> throw new IllegalArgumentException("unknown request");
         };
@@ -128,12 +122,12 @@ public String answer(String question, List<String> words) throws InterruptedExce
         AtomicLong last = new AtomicLong();
         Nodes.sleepUntil(start);
         Parallel.run(threads, number -> {
-                while (System.nanoTime() - start < length.toNanos()) {
-                    long version = node().write(Statement.of(SATURATION, index, next.getAndIncrement(), TEXT))
-                            .version();
-                    last.accumulateAndGet(version, Math::max);
-                }
-            });
+            while (System.nanoTime() - start < length.toNanos()) {
+                long version = node().write(Statement.of(SATURATION, index, next.getAndIncrement(), TEXT))
+                        .version();
+                last.accumulateAndGet(version, Math::max);
+            }
+        });
         long ended = System.nanoTime();
         long committed = next.get() - loaded;
         loaded = next.get();

@@ -1,11 +1,11 @@
 package dev.corrosion.benchmarks.propagation;
 
-import dev.corrosion.internal.Threads;
 import dev.corrosion.ActorId;
 import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +66,8 @@ final class Sightings implements AutoCloseable {
     }
 
     private void watch(int origin) {
-        Threads.daemon("watch-" + origin, () -> await(followed.get(origin), readable.get(origin))).start();
+        Threads.daemon("watch-" + origin, () -> await(followed.get(origin), readable.get(origin)))
+                .start();
     }
 
     private void await(Followed origin, AtomicLongArray times) {

@@ -5,7 +5,6 @@ import dev.corrosion.benchmarks.support.Answers;
 import dev.corrosion.benchmarks.support.InstanceSightings;
 import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.discovery.CorrosionDiscovery;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +36,7 @@ public final class RollingCaller implements Answers.Answerer {
     }
 
     @Override
-public String answer(String question, List<String> words) throws InterruptedException, TimeoutException {
+    public String answer(String question, List<String> words) throws InterruptedException, TimeoutException {
         return switch (question) {
             case "open" -> open(words);
             case "await-instances" -> found(Integer.parseInt(words.get(0)));

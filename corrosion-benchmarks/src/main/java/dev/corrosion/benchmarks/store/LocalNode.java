@@ -1,6 +1,5 @@
 package dev.corrosion.benchmarks.store;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
@@ -8,6 +7,7 @@ import dev.corrosion.Synchronous;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.LocalTransaction;
 import dev.corrosion.crdt.Replica;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.store.Statements;

@@ -1,19 +1,15 @@
 package dev.corrosion.benchmarks.store;
 
-import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.Statement;
 import dev.corrosion.Synchronous;
 import dev.corrosion.benchmarks.store.Rows.Row;
+import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.benchmarks.support.Report;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Measures transactions of one row by concurrent threads, each of which waits for its commit before the next write. */
@@ -39,7 +35,7 @@ final class WritersBenchmark {
         this.rows = new Rows(Math.max(MANY, options.rows() / TRANSACTIONS_PART));
     }
 
-    void run(Report report)  {
+    void run(Report report) {
         Map<Synchronous, List<Double>> one = new EnumMap<>(Synchronous.class);
         Map<Synchronous, List<Double>> many = new EnumMap<>(Synchronous.class);
         for (int round = -StoreOptions.WARM_UP_ROUNDS; round < options.rounds(); round++) {
@@ -68,12 +64,12 @@ final class WritersBenchmark {
         return synchronous.name().toLowerCase(Locale.ROOT);
     }
 
-    private double rate(Synchronous synchronous, int threads)  {
+    private double rate(Synchronous synchronous, int threads) {
         double rate;
         try (LocalNode node = new LocalNode(subjects.newFile(), synchronous)) {
             AtomicInteger next = new AtomicInteger();
             long start = System.nanoTime();
-Parallel.run(threads, number -> writeAll(node, next));
+            Parallel.run(threads, number -> writeAll(node, next));
             rate = rows.size() * 1e9 / (System.nanoTime() - start);
         }
         subjects.clear();

@@ -1,9 +1,9 @@
 package dev.corrosion.benchmarks.subscription;
 
-import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.Statement;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
+import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
 import dev.corrosion.benchmarks.support.TemporaryDirectory;
@@ -11,7 +11,6 @@ import dev.corrosion.benchmarks.support.Usage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -123,16 +122,16 @@ public final class SubscriptionBenchmark {
         long expected = sight.events.get() + (long) options.writes() * writers;
         long began = System.nanoTime();
         Parallel.run(writers, writer -> {
-Random chosen = new Random(writer);
-                for (int i = 0; i < options.writes(); i++) {
-                    // The address differs in each write, since equal values would be no change.
-                    node.write(Statement.of(
-                            "UPDATE services SET port = port + 1, address = ? WHERE id = ?",
-                            "10." + writer + "." + i,
-                            chosen.nextInt(count)));
-                }
-            });
-            long written = System.nanoTime();
+            Random chosen = new Random(writer);
+            for (int i = 0; i < options.writes(); i++) {
+                // The address differs in each write, since equal values would be no change.
+                node.write(Statement.of(
+                        "UPDATE services SET port = port + 1, address = ? WHERE id = ?",
+                        "10." + writer + "." + i,
+                        chosen.nextInt(count)));
+            }
+        });
+        long written = System.nanoTime();
         // Several commits to one row may be evaluated together, so there may be fewer events than writes.
         sight.awaitQuiet(expected);
         double seconds = (sight.last - began) / 1e9;

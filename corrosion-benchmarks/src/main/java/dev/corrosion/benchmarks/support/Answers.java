@@ -50,10 +50,10 @@ public final class Answers {
         String answer;
         try {
             answer = switch (words.get(0)) {
-case "clock" -> Long.toString(System.nanoTime());
-case "heap" -> Long.toString(Usage.heapAfterCollection());
-default -> answerer.answer(words.get(0), words.subList(1, words.size()));
-};
+                case "clock" -> Long.toString(System.nanoTime());
+                case "heap" -> Long.toString(Usage.heapAfterCollection());
+                default -> answerer.answer(words.get(0), words.subList(1, words.size()));
+            };
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             answer = NodeProcess.FAILURE + "interrupted";

@@ -21,10 +21,12 @@ public final class Parallel {
     /** Returns when all threads have ended. */
     public static void run(int threads, Task task) {
         ExecutorService pool = Executors.newFixedThreadPool(threads);
-        List<Callable<Integer>> tasks = IntStream.range(0, threads).<Callable<Integer>>mapToObj(number -> () -> {
+        List<Callable<Integer>> tasks = IntStream.range(0, threads)
+                .<Callable<Integer>>mapToObj(number -> () -> {
                     task.run(number);
                     return number;
-                }).toList();
+                })
+                .toList();
         try {
             for (Future<Integer> done : pool.invokeAll(tasks)) {
                 done.get();

@@ -1,8 +1,8 @@
 package dev.corrosion.client.protocol;
 
-import dev.corrosion.internal.AddressText;
 import dev.corrosion.ActorId;
 import dev.corrosion.Row;
+import dev.corrosion.internal.AddressText;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.net.InetSocketAddress;

@@ -27,7 +27,7 @@ public record Caller(String name, Set<Scope> scopes, Set<String> tables) {
         }
     }
 
-    /** 
+    /**
      * Recognizes the refusal of a token that may not read, by its text. Released agents send nothing else that tells it from
      * other errors, so the text must stay as it is.
      */

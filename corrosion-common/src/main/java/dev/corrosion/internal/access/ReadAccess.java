@@ -1,10 +1,10 @@
 package dev.corrosion.internal.access;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.internal.access.RefusedException.Reason;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
@@ -121,7 +121,10 @@ public final class ReadAccess {
 
     private static Map<Integer, String> owners(Connection connection) throws SQLException {
         Map<Integer, String> owners = new HashMap<>();
-        PlainSql.forEach(connection, "SELECT rootpage, tbl_name FROM sqlite_master", row -> owners.put(row.getInt(1), row.getString(2)));
+        PlainSql.forEach(
+                connection,
+                "SELECT rootpage, tbl_name FROM sqlite_master",
+                row -> owners.put(row.getInt(1), row.getString(2)));
         return owners;
     }
 

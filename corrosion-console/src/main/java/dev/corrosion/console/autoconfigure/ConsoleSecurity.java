@@ -1,16 +1,11 @@
 package dev.corrosion.console.autoconfigure;
 
-import dev.corrosion.spring.internal.WebSecurity;
 import dev.corrosion.console.ConsoleOptions;
 import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.autoconfigure.CorrosionHttpProperties;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import dev.corrosion.spring.internal.WebSecurity;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.env.Environment;
-import org.springframework.util.ClassUtils;
 
 /** Decides who can reach the console, and refuses a console that nobody protects. */
 final class ConsoleSecurity {

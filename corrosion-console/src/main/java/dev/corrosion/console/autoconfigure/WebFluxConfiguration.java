@@ -1,11 +1,11 @@
 package dev.corrosion.console.autoconfigure;
 
-import dev.corrosion.spring.internal.WebSecurity;
 import dev.corrosion.Corrosion;
 import dev.corrosion.console.Console;
 import dev.corrosion.console.webflux.WebFluxConsole;
 import dev.corrosion.http.autoconfigure.CorrosionHttpProperties;
 import dev.corrosion.http.webflux.WebFluxMount;
+import dev.corrosion.spring.internal.WebSecurity;
 import java.util.Map;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.annotation.Qualifier;

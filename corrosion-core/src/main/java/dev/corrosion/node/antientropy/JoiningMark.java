@@ -1,10 +1,8 @@
 package dev.corrosion.node.antientropy;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.InsertStatement;
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 
 /** Entry in the database from its creation until the first copy is complete, so that a restart does not serve a part of it. */
@@ -15,7 +13,9 @@ public final class JoiningMark {
     /** Marks a database that is given seed nodes for the first time. Call it before that is recorded. */
     public static void setIfNew(Connection connection) throws SQLException {
         if (!InsertStatement.isClustered(connection)) {
-            PlainSql.update(connection, "INSERT INTO __corrosion_meta (name, value) VALUES ('joining', 1) ON CONFLICT DO NOTHING");
+            PlainSql.update(
+                    connection,
+                    "INSERT INTO __corrosion_meta (name, value) VALUES ('joining', 1) ON CONFLICT DO NOTHING");
         }
     }
 

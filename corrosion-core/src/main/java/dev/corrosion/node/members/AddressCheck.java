@@ -1,8 +1,8 @@
 package dev.corrosion.node.members;
 
-import dev.corrosion.internal.AddressText;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.internal.AddressText;
 import dev.corrosion.node.runtime.ActiveWarnings;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.protocol.MemberRecord;

@@ -1,10 +1,10 @@
 package dev.corrosion.node.members;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.schema.ProvidedViews;
+import dev.corrosion.sql.PlainSql;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -13,7 +13,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -115,7 +114,17 @@ public final class MemberStore {
     }
 
     public static List<MemberRecord> load(Connection connection) throws SQLException {
-return PlainSql.list(connection, "SELECT id, name, region, host, port, started_at, incarnation, state FROM " + TABLE, row -> new MemberRecord(new ActorId(UUID.fromString(row.getString(1))), row.getString(2), row.getString(3), new InetSocketAddress(address(row.getString(4)), row.getInt(5)), row.getLong(6), row.getLong(7), Member.State.valueOf(row.getString(8))));
+        return PlainSql.list(
+                connection,
+                "SELECT id, name, region, host, port, started_at, incarnation, state FROM " + TABLE,
+                row -> new MemberRecord(
+                        new ActorId(UUID.fromString(row.getString(1))),
+                        row.getString(2),
+                        row.getString(3),
+                        new InetSocketAddress(address(row.getString(4)), row.getInt(5)),
+                        row.getLong(6),
+                        row.getLong(7),
+                        Member.State.valueOf(row.getString(8))));
     }
 
     private static InetAddress address(String host) throws SQLException {

@@ -1,6 +1,5 @@
 package dev.corrosion.node.replication;
 
-import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.Timing;
@@ -21,6 +20,7 @@ import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.sql.GeneratedIds;
 import dev.corrosion.sql.ServiceCatalogue;
+import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.SqlErrors;
 import dev.corrosion.store.Statements;

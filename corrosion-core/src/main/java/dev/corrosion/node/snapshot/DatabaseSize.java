@@ -1,7 +1,7 @@
 package dev.corrosion.node.snapshot;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.Database;
 import java.sql.Connection;
 import java.sql.SQLException;

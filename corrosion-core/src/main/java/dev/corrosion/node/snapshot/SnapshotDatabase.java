@@ -1,6 +1,5 @@
 package dev.corrosion.node.snapshot;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.crdt.PreviousIdentity;
@@ -13,11 +12,11 @@ import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.schema.KeptTables;
 import dev.corrosion.schema.SchemaMigration;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.DatabaseBackup;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -121,9 +120,9 @@ final class SnapshotDatabase implements AutoCloseable {
     /** Tables that were rebuilt leave free pages, which would be copied into the database. */
     private static void compact(Connection connection) throws SQLException {
         String sparse = "SELECT freelist_count > 64 + page_count / 10 FROM pragma_freelist_count, pragma_page_count";
-if (PlainSql.number(connection, sparse) != 0) {
-PlainSql.execute(connection, "VACUUM");
-}
+        if (PlainSql.number(connection, sparse) != 0) {
+            PlainSql.execute(connection, "VACUUM");
+        }
     }
 
     /**

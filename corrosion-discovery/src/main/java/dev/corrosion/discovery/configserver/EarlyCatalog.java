@@ -12,7 +12,6 @@ import dev.corrosion.spring.autoconfigure.EarlyDatabase;
 import dev.corrosion.spring.autoconfigure.EarlyOptions;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -90,11 +89,11 @@ final class EarlyCatalog {
 
     private Map<String, String> metadata(String instanceId, String json) {
         try {
-return StandardJsonParser.parseTexts(json);
+            return StandardJsonParser.parseTexts(json);
         } catch (JsonParseException e) {
             log.warn("Ignoring the metadata of Config Server " + instanceId + ", which is not a JSON object", e);
-         return new TreeMap<>();
-}
+            return new TreeMap<>();
+        }
     }
 
     private ServiceInstance instance(Row row) {

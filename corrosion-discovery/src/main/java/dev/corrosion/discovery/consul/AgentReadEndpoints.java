@@ -1,6 +1,5 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.internal.AddressText;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
@@ -11,6 +10,7 @@ import dev.corrosion.discovery.foreign.ForeignService;
 import dev.corrosion.discovery.foreign.LocalService;
 import dev.corrosion.discovery.foreign.LocalServices;
 import dev.corrosion.http.ApiException;
+import dev.corrosion.internal.AddressText;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -150,11 +150,11 @@ public final class EntityMapper {
     }
 
     private static Map<String, String> map(String json) {
-try {
-return json.isEmpty() ? new TreeMap<>() : StandardJsonParser.parseTexts(json);
-} catch (JsonParseException e) {
-return new TreeMap<>();
-}
+        try {
+            return json.isEmpty() ? new TreeMap<>() : StandardJsonParser.parseTexts(json);
+        } catch (JsonParseException e) {
+            return new TreeMap<>();
+        }
     }
 
     private static long number(Row row, String column) {

@@ -1,8 +1,8 @@
 package dev.corrosion.discovery.prometheus;
 
-import dev.corrosion.internal.AddressText;
 import dev.corrosion.discovery.ManagementMetadata;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
+import dev.corrosion.internal.AddressText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,8 @@ record Target(Instance instance, long port) {
     }
 
     String address() {
-        return AddressText.bracketed(instance.metadata().getOrDefault(ManagementMetadata.ADDRESS, instance.host())) + ":" + port;
+        return AddressText.bracketed(instance.metadata().getOrDefault(ManagementMetadata.ADDRESS, instance.host()))
+                + ":" + port;
     }
 
     /** Returns false if the user has given the port as metadata, and so has asked for the application as a target. */

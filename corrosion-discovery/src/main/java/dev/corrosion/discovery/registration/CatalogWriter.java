@@ -1,6 +1,5 @@
 package dev.corrosion.discovery.registration;
 
-import dev.corrosion.internal.AddressText;
 import dev.corrosion.AcknowledgedWrite;
 import dev.corrosion.Acknowledgement;
 import dev.corrosion.Corrosion;
@@ -12,6 +11,7 @@ import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.internal.AddressText;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.Internal;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.ServiceStatus;
 import dev.corrosion.discovery.registration.CatalogWriter.DeregistrationResult;
@@ -80,6 +81,7 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
      * @param callbacks called before and after each registration and deregistration
      * @param health source of the registered status, or null to register as UP
      */
+    @Internal
     public CorrosionAutoServiceRegistration(
             ApplicationContext context,
             CorrosionServiceRegistry registry,

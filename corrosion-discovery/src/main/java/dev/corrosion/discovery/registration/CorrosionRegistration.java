@@ -1,7 +1,7 @@
 package dev.corrosion.discovery.registration;
 
-import dev.corrosion.internal.AddressText;
 import dev.corrosion.discovery.ServiceStatus;
+import dev.corrosion.internal.AddressText;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;

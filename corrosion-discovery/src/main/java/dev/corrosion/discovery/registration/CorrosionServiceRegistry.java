@@ -2,6 +2,7 @@ package dev.corrosion.discovery.registration;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.ServiceStatus;
@@ -68,6 +69,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     private volatile @Nullable LiveCatalog catalog;
 
     /** Creates the registry and deletes the rows of an earlier run of this node. */
+    @Internal
     public CorrosionServiceRegistry(Corrosion corrosion, Machine machine) {
         this(corrosion, machine, CurrentHost.followingNode(corrosion, machine.host()));
     }
@@ -77,6 +79,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
      *
      * @param hostSearch finds the host again whenever it may have changed; throws {@link IllegalArgumentException} if there is none
      */
+    @Internal
     public CorrosionServiceRegistry(Corrosion corrosion, Machine machine, Supplier<String> hostSearch) {
         this.host = new CurrentHost(machine.host(), hostSearch);
         this.writer = new CatalogWriter(corrosion, machine, host, Clock.systemUTC());
@@ -106,6 +109,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
      * Makes {@link #register}, {@link #deregister} and {@link #setStatus} return only when lookups in a catalogue show their
      * change. For the auto-configuration; not part of the API.
      */
+    @Internal
     public void readOwnWritesIn(LiveCatalog lookups) {
         catalog = lookups;
     }

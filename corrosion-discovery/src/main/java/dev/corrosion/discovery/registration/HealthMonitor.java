@@ -1,7 +1,7 @@
 package dev.corrosion.discovery.registration;
 
-import dev.corrosion.internal.Threads;
 import dev.corrosion.discovery.ServiceStatus;
+import dev.corrosion.internal.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,7 +107,8 @@ final class HealthMonitor {
 
     private final class Session {
 
-        private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(THREADS, Threads.named("corrosion-health"));
+        private final ScheduledThreadPoolExecutor threads =
+                new ScheduledThreadPoolExecutor(THREADS, Threads.named("corrosion-health"));
 
         /** Futures to complete with the result of the next check. */
         private final Queue<CompletableFuture<HealthReport>> pendingResults = new ConcurrentLinkedQueue<>();

@@ -1,10 +1,10 @@
 package dev.corrosion.dns.autoconfigure;
 
-import dev.corrosion.spring.internal.PortCondition;
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.autoconfigure.CorrosionDiscoveryAutoConfiguration;
 import dev.corrosion.discovery.autoconfigure.CorrosionDiscoveryProperties;
+import dev.corrosion.spring.internal.PortCondition;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -13,12 +13,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Condition;
-import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * Auto-configuration of the DNS server. Inactive unless {@code corrosion.dns.port} is set. Works in applications with a node
@@ -32,9 +29,9 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 public final class CorrosionDnsAutoConfiguration {
 
     static final class HasPort extends PortCondition {
-HasPort() {
-super("corrosion.dns.port");
-}
+        HasPort() {
+            super("corrosion.dns.port");
+        }
     }
 
     @Bean

@@ -134,11 +134,11 @@ public final class CatalogFollower implements AutoCloseable {
 
     private static Map<String, String> metadata(String json) {
         try {
-return StandardJsonParser.parseTexts(json);
+            return StandardJsonParser.parseTexts(json);
         } catch (JsonParseException e) {
             log.debug("Ignoring the metadata of a node, which is not a JSON object: {}", json);
-         return new TreeMap<>();
-}
+            return new TreeMap<>();
+        }
     }
 
     @Override

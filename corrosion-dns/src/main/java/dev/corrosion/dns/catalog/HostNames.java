@@ -1,7 +1,7 @@
 package dev.corrosion.dns.catalog;
 
-import dev.corrosion.internal.Threads;
 import dev.corrosion.dns.zone.HostLookup;
+import dev.corrosion.internal.Threads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;

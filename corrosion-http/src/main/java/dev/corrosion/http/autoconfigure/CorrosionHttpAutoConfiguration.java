@@ -1,7 +1,5 @@
 package dev.corrosion.http.autoconfigure;
 
-import dev.corrosion.spring.internal.ServerBundle;
-import dev.corrosion.spring.internal.PortCondition;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.http.ApiExtension;
@@ -12,7 +10,8 @@ import dev.corrosion.spring.SchemaReloader;
 import dev.corrosion.spring.autoconfigure.BundlePasswords;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
-import org.jspecify.annotations.Nullable;
+import dev.corrosion.spring.internal.PortCondition;
+import dev.corrosion.spring.internal.ServerBundle;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -25,11 +24,8 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Condition;
-import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.Environment;
-import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * Auto-configuration of the HTTP API and, if {@code corrosion.http.port} is set, of its own web server. Inactive unless that
@@ -59,9 +55,9 @@ public final class CorrosionHttpAutoConfiguration {
     }
 
     static final class HasPort extends PortCondition {
-HasPort() {
-super("corrosion.http.port");
-}
+        HasPort() {
+            super("corrosion.http.port");
+        }
     }
 
     @Bean
@@ -95,12 +91,15 @@ super("corrosion.http.port");
             Environment environment) {
         String bundle = properties.ssl().bundle();
         if (bundle == null) {
-return new HttpServerLifecycle(api, properties.serverOptions(null));
-}
-BundlePasswords.requireResolved(Binder.get(environment), bundle);
-boolean need = properties.ssl().clientAuth() == CorrosionHttpProperties.ClientAuth.NEED;
-ServerBundle tls = new ServerBundle("corrosion.http.ssl", bundle, need);
-return new HttpServerLifecycle(api, properties.serverOptions(tls.follow(bundles.getIfAvailable(), loaded -> ServerTls.context(loaded, need))));
+            return new HttpServerLifecycle(api, properties.serverOptions(null));
+        }
+        BundlePasswords.requireResolved(Binder.get(environment), bundle);
+        boolean need = properties.ssl().clientAuth() == CorrosionHttpProperties.ClientAuth.NEED;
+        ServerBundle tls = new ServerBundle("corrosion.http.ssl", bundle, need);
+        return new HttpServerLifecycle(
+                api,
+                properties.serverOptions(
+                        tls.follow(bundles.getIfAvailable(), loaded -> ServerTls.context(loaded, need))));
     }
 
     /** Fails the start if {@code corrosion.http.base-path} is set and the application has no WebFlux server to serve it. */

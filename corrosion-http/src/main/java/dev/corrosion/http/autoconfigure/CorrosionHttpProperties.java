@@ -1,5 +1,7 @@
 package dev.corrosion.http.autoconfigure;
 
+import io.netty.handler.ssl.SslContext;
+import java.util.function.Supplier;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DurationRange;
 import dev.corrosion.Internal;
@@ -163,7 +165,7 @@ public record CorrosionHttpProperties(
         });
     }
 
-    HttpServerOptions serverOptions(@Nullable ServerTls tls) {
+    HttpServerOptions serverOptions(@Nullable Supplier<SslContext> tls) {
         try {
             require("request-timeout", limits.requestTimeout());
             require("idle-timeout", limits.idleTimeout());

@@ -1,13 +1,10 @@
 package dev.corrosion.http.autoconfigure;
 
-import dev.corrosion.spring.internal.WebSecurity;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.webflux.WebFluxMount;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import dev.corrosion.spring.internal.WebSecurity;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -17,7 +14,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
-import org.springframework.util.ClassUtils;
 import org.springframework.web.reactive.handler.SimpleUrlHandlerMapping;
 
 /** Auto-configuration that serves the HTTP API from the WebFlux server of the application, below {@code corrosion.http.base-path}. */

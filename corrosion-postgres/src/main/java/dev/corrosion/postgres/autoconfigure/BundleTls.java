@@ -1,17 +1,13 @@
 package dev.corrosion.postgres.autoconfigure;
 
-import dev.corrosion.spring.internal.ServerBundle;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Supplier;
-import dev.corrosion.CorrosionException;
 import dev.corrosion.postgres.server.TlsUpgrade;
+import dev.corrosion.spring.internal.ServerBundle;
 import java.io.IOException;
 import java.net.Socket;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
-import org.springframework.boot.ssl.SslBundle;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;
 
@@ -27,8 +23,11 @@ final class BundleTls implements TlsUpgrade {
     private record Loaded(SSLSocketFactory sockets, SslOptions options) {}
 
     BundleTls(@Nullable SslBundles bundles, String name, boolean needsCertificate) {
-this.needsCertificate = needsCertificate;
-this.current = new ServerBundle("corrosion.postgres.ssl", name, needsCertificate).follow(bundles, bundle -> new Loaded(bundle.createSslContext().getSocketFactory(), bundle.getOptions()));
+        this.needsCertificate = needsCertificate;
+        this.current = new ServerBundle("corrosion.postgres.ssl", name, needsCertificate)
+                .follow(
+                        bundles,
+                        bundle -> new Loaded(bundle.createSslContext().getSocketFactory(), bundle.getOptions()));
     }
 
     @Override

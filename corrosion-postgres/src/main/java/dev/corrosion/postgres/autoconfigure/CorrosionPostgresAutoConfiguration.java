@@ -1,13 +1,11 @@
 package dev.corrosion.postgres.autoconfigure;
 
-import dev.corrosion.spring.internal.PortCondition;
 import dev.corrosion.Corrosion;
-import dev.corrosion.CorrosionException;
 import dev.corrosion.postgres.server.TlsUpgrade;
 import dev.corrosion.spring.autoconfigure.BundlePasswords;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
-import org.jspecify.annotations.Nullable;
+import dev.corrosion.spring.internal.PortCondition;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -17,11 +15,8 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Condition;
-import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.Environment;
-import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * Auto-configuration of the server for clients of PostgreSQL. Inactive unless {@code corrosion.postgres.port} is set, and in
@@ -38,9 +33,9 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 public final class CorrosionPostgresAutoConfiguration {
 
     static final class HasPort extends PortCondition {
-HasPort() {
-super("corrosion.postgres.port");
-}
+        HasPort() {
+            super("corrosion.postgres.port");
+        }
     }
 
     @Bean
@@ -52,11 +47,11 @@ super("corrosion.postgres.port");
             Environment environment) {
         String bundle = properties.ssl().bundle();
         TlsUpgrade tls = null;
-if (bundle != null) {
-BundlePasswords.requireResolved(Binder.get(environment), bundle);
-boolean need = properties.ssl().clientAuth() == CorrosionPostgresProperties.ClientAuth.NEED;
-tls = new BundleTls(bundles.getIfAvailable(), bundle, need);
-}
+        if (bundle != null) {
+            BundlePasswords.requireResolved(Binder.get(environment), bundle);
+            boolean need = properties.ssl().clientAuth() == CorrosionPostgresProperties.ClientAuth.NEED;
+            tls = new BundleTls(bundles.getIfAvailable(), bundle, need);
+        }
         return new PostgresServerLifecycle(corrosion, properties.options(tls, TokenProperties.bind(environment)));
     }
 }

@@ -43,7 +43,7 @@ record IndexText(List<String> columns, @Nullable String condition) {
     }
 
     /** Returns the text of the tokens from one index up to, but without, another. */
-static String text(String sql, List<SqlToken> tokens, int from, int to) {
+    static String text(String sql, List<SqlToken> tokens, int from, int to) {
         return from < to
                 ? sql.substring(tokens.get(from).start(), tokens.get(to - 1).end())
                 : "";

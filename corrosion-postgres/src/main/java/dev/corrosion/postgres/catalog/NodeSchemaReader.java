@@ -1,22 +1,20 @@
 package dev.corrosion.postgres.catalog;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.postgres.catalog.NodeSchema.Column;
 import dev.corrosion.postgres.catalog.NodeSchema.Index;
 import dev.corrosion.postgres.catalog.NodeSchema.IndexColumn;
 import dev.corrosion.postgres.catalog.NodeSchema.Reference;
 import dev.corrosion.postgres.catalog.NodeSchema.Relation;
 import dev.corrosion.postgres.catalog.NodeSchema.Trigger;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the schema of the node, without the internal tables of SQLite and of the node. */
 final class NodeSchemaReader {
@@ -120,7 +118,9 @@ final class NodeSchemaReader {
 
     private List<Column> columns(Relation relation) throws SQLException {
         List<Column> columns = new ArrayList<>();
-        PlainSql.forEach(connection, COLUMNS,
+        PlainSql.forEach(
+                connection,
+                COLUMNS,
                 row -> columns.add(new Column(
                         columns.size() + 1,
                         row.getString(1),
@@ -128,16 +128,20 @@ final class NodeSchemaReader {
                         row.getBoolean(3) || row.getInt(5) > 0,
                         row.getString(4),
                         row.getInt(5),
-                        row.getInt(6) != 0)), relation.name());
+                        row.getInt(6) != 0)),
+                relation.name());
         return columns;
     }
 
     private List<Index> indexes(String table) throws SQLException {
         List<Index> indexes = new ArrayList<>();
-        for (Map.Entry<Index, String> found : PlainSql.list(connection, INDEXES,
+        for (Map.Entry<Index, String> found : PlainSql.list(
+                connection,
+                INDEXES,
                 row -> Map.entry(
                         new Index(row.getString(1), row.getBoolean(2), row.getBoolean(3), List.of(), null),
-                        row.getString(4)), table)) {
+                        row.getString(4)),
+                table)) {
             Index index = found.getKey();
             IndexText text = IndexText.of(found.getValue());
             List<IndexColumn> columns = new ArrayList<>();
@@ -148,8 +152,9 @@ final class NodeSchemaReader {
                 columns.add(new IndexColumn(
                         Math.max(number, 0),
                         number > 0 ? Identifiers.quote(row.getString(2)) : "(" + expression + ")",
-                        row.getBoolean(3))); };
-PlainSql.forEach(connection, INDEX_COLUMNS, add, index.name());
+                        row.getBoolean(3)));
+            };
+            PlainSql.forEach(connection, INDEX_COLUMNS, add, index.name());
             indexes.add(new Index(index.name(), index.unique(), index.constraint(), columns, text.condition()));
         }
         return indexes;
@@ -172,8 +177,8 @@ PlainSql.forEach(connection, INDEX_COLUMNS, add, index.name());
             if (row.getString(4) != null) {
                 reference.foreignColumns().add(row.getString(4));
             }
-            };
-PlainSql.forEach(connection, REFERENCES, add, table);
+        };
+        PlainSql.forEach(connection, REFERENCES, add, table);
         return List.copyOf(references.values());
     }
 

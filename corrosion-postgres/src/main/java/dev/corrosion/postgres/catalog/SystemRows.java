@@ -1,14 +1,11 @@
 package dev.corrosion.postgres.catalog;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.postgres.catalog.CatalogObjects.Kind;
 import dev.corrosion.postgres.catalog.CatalogObjects.Signature;
 import dev.corrosion.postgres.type.JsonArray;
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +38,8 @@ final class SystemRows {
                 settings.add(setting.getKey(), setting.getValue(), setting.getValue());
             }
         }
-        PlainSql.update(connection, TIME_ZONES, JsonArray.write(List.copyOf(new TreeSet<>(ZoneId.getAvailableZoneIds()))));
+        PlainSql.update(
+                connection, TIME_ZONES, JsonArray.write(List.copyOf(new TreeSet<>(ZoneId.getAvailableZoneIds()))));
     }
 
     /** The resource has a line for each function: number, name, type of the result and types of the arguments. */
@@ -72,6 +70,7 @@ final class SystemRows {
 
     /** Reads the names of the tables of the catalogue, which SQL has added. */
     static void findTables(Connection connection, CatalogObjects objects) throws SQLException {
-        PlainSql.forEach(connection, TABLES, row -> objects.add(Kind.RELATION, row.getInt(1), row.getInt(2), row.getString(3)));
+        PlainSql.forEach(
+                connection, TABLES, row -> objects.add(Kind.RELATION, row.getInt(1), row.getInt(2), row.getString(3)));
     }
 }

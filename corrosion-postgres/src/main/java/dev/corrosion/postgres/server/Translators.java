@@ -1,12 +1,10 @@
 package dev.corrosion.postgres.server;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.postgres.sql.SchemaTables;
 import dev.corrosion.postgres.sql.SqlTranslator;
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,11 @@
 package dev.corrosion.postgres.sql;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.postgres.type.JsonArray;
 import dev.corrosion.postgres.type.PgType;
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -59,7 +59,7 @@ class BundleTlsTests {
         SslBundle before = bundle(new Certificates(directory.resolve("before")));
         SslBundle after = bundle(new Certificates(directory.resolve("after")));
         DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("pg", before);
-        BundleTls tls = BundleTls.of(bundles, "pg", false);
+        BundleTls tls = new BundleTls(bundles, "pg", false);
         Certificate first = connect(tls, before);
 
         bundles.updateBundle("pg", after);

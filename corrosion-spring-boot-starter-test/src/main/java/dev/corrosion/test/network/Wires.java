@@ -135,6 +135,9 @@ final class Wires implements AutoCloseable {
 
     @Override
     public void close() {
-        Threads.stop(thread, CLOSE_SECONDS, () -> log.warn("The thread of the in-memory network did not stop within {} s", CLOSE_SECONDS));
+        Threads.stop(
+                thread,
+                CLOSE_SECONDS,
+                () -> log.warn("The thread of the in-memory network did not stop within {} s", CLOSE_SECONDS));
     }
 }

@@ -1,11 +1,10 @@
 package dev.corrosion.spring.actuate;
 
-import dev.corrosion.internal.AddressText;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
-import java.net.InetSocketAddress;
+import dev.corrosion.internal.AddressText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

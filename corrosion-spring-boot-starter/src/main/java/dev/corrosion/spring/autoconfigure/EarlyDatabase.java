@@ -1,6 +1,5 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
@@ -8,18 +7,16 @@ import dev.corrosion.Internal;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.PlainSql;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.SpringProperties;
 import org.sqlite.SQLiteConfig;

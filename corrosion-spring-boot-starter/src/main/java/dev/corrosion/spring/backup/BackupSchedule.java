@@ -1,10 +1,10 @@
 package dev.corrosion.spring.backup;
 
-import dev.corrosion.internal.Threads;
 import dev.corrosion.Backup;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.internal.Threads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Clock;
@@ -70,7 +70,8 @@ public final class BackupSchedule implements SmartLifecycle {
     @Override
     public void start() {
         directory.create();
-        ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(Threads.named("corrosion-backup"));
+        ScheduledExecutorService started =
+                Executors.newSingleThreadScheduledExecutor(Threads.named("corrosion-backup"));
         executor = started;
         started.execute(this::work);
     }

@@ -29,7 +29,8 @@ public record ServerBundle(String prefix, String name, boolean needsCertificate)
      */
     public <T> Supplier<T> follow(@Nullable SslBundles bundles, ContextFactory<T> factory) {
         if (bundles == null) {
-            throw new CorrosionException(prefix + ".bundle is set, but no SSL bundles are configured: set spring.ssl.bundle.*");
+            throw new CorrosionException(
+                    prefix + ".bundle is set, but no SSL bundles are configured: set spring.ssl.bundle.*");
         }
         AtomicReference<T> current = new AtomicReference<>(load(bundles.getBundle(name), factory));
         bundles.addBundleUpdateHandler(name, bundle -> current.set(load(bundle, factory)));
@@ -44,7 +45,8 @@ public record ServerBundle(String prefix, String name, boolean needsCertificate)
         try {
             return factory.create(bundle);
         } catch (IOException | RuntimeException e) {
-            throw new CorrosionException("cannot create a TLS context from the SSL bundle " + name + ": " + e.getMessage(), e);
+            throw new CorrosionException(
+                    "cannot create a TLS context from the SSL bundle " + name + ": " + e.getMessage(), e);
         }
     }
 }
