@@ -3,7 +3,7 @@ package dev.corrosion.cli;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Durations, sizes and addresses for people. */
+/** Durations and sizes for people. */
 final class Durations {
 
     private static final int KIB = 1024;

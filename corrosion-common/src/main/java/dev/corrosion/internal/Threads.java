@@ -5,7 +5,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Daemon threads, which do not keep an application from ending. */
+/** Creates daemon threads, which do not keep an application from ending, and waits for threads. */
 public final class Threads {
 
     private Threads() {}
@@ -25,6 +25,21 @@ public final class Threads {
     public static ThreadFactory numbered(String name) {
         AtomicInteger number = new AtomicInteger();
         return task -> daemon(name + "-" + number.incrementAndGet(), task);
+    }
+
+    /** Waits until the thread has ended. If the caller is interrupted, its interrupt flag is set on return. */
+    public static void awaitEnd(Thread thread) {
+        boolean interrupted = false;
+        while (thread.isAlive()) {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Waits for an executor that has been shut down. Interrupts its tasks if they take longer, or if the caller is interrupted. */

@@ -1,5 +1,6 @@
 package dev.corrosion.sql;
 
+import java.util.List;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.values.internal.ValueType;
 import java.sql.PreparedStatement;
@@ -80,5 +81,14 @@ public final class SqlValues {
 
     private static @Nullable Object widened(@Nullable Object value) {
         return value instanceof Integer small ? (Object) small.longValue() : value;
+    }
+
+    /** Binds values to consecutive parameters, and returns the index of the next one. */
+    public static int bindAll(PreparedStatement statement, int from, List<? extends @Nullable Object> values) throws SQLException {
+        int index = from;
+        for (Object value : values) {
+            bind(statement, index++, value);
+        }
+        return index;
     }
 }

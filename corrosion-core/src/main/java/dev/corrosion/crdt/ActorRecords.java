@@ -27,7 +27,7 @@ final class ActorRecords {
 
     /** Returns whether a row, a cell or a tombstone has its last change from this actor. */
     boolean exist(ActorId actor) throws SQLException {
-        Long number = number(actor);
+        Long number = number(statements, actor);
         if (number == null) {
             return false;
         }
@@ -78,7 +78,7 @@ final class ActorRecords {
     void dropTombstones(Map<ActorId, Long> upTo) throws SQLException {
         Map<Long, Long> numbered = new HashMap<>();
         for (Map.Entry<ActorId, Long> entry : upTo.entrySet()) {
-            Long number = number(entry.getKey());
+            Long number = number(statements, entry.getKey());
             if (number != null) {
                 numbered.put(number, entry.getValue());
                 PreparedStatement parked = statements.get(
@@ -94,7 +94,7 @@ final class ActorRecords {
     }
 
     /** Returns the number of an actor, without assigning one. */
-    private @Nullable Long number(ActorId actor) throws SQLException {
+    static @Nullable Long number(PreparedStatements statements, ActorId actor) throws SQLException {
         PreparedStatement select = statements.get("SELECT id FROM __corrosion_actor WHERE actor = ?");
         select.setBytes(1, actor.bytes());
         try (ResultSet row = select.executeQuery()) {

@@ -65,7 +65,7 @@ public final class ChangeReader implements AutoCloseable {
      *     and changes with the same seq are never separated: the next page starts at the last seq plus one
      */
     public ChangePage read(ActorId site, long version, long fromSeq, int maxBytes) throws SQLException {
-        Long actor = number(site);
+        Long actor = ActorRecords.number(statements, site);
         if (actor == null) {
             return new ChangePage(List.of(), true, true);
         }
@@ -105,7 +105,7 @@ public final class ChangeReader implements AutoCloseable {
      * reveals that.
      */
     public long nextSurviving(ActorId site, long from, long to) throws SQLException {
-        Long actor = number(site);
+        Long actor = ActorRecords.number(statements, site);
         long lowest = 0;
         if (actor != null) {
             List<String> clocks = new ArrayList<>(unexplained.clocks());
@@ -170,14 +170,6 @@ public final class ChangeReader implements AutoCloseable {
             }
         }
         return actors;
-    }
-
-    private @Nullable Long number(ActorId site) throws SQLException {
-        PreparedStatement select = statements.get("SELECT id FROM __corrosion_actor WHERE actor = ?");
-        select.setBytes(1, site.bytes());
-        try (ResultSet row = select.executeQuery()) {
-            return row.next() ? (Long) row.getLong(1) : null;
-        }
     }
 
     private static boolean sameSeq(List<Change> changes, Change next) {

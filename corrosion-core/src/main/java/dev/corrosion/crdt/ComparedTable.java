@@ -76,13 +76,7 @@ public final class ComparedTable {
     }
 
     private static @Nullable Long id(Connection connection, String name) throws SQLException {
-        try (PreparedStatement select =
-                connection.prepareStatement("SELECT id FROM __corrosion_table WHERE name = ?")) {
-            select.setString(1, name);
-            try (ResultSet row = select.executeQuery()) {
-                return row.next() ? (Long) row.getLong(1) : null;
-            }
-        }
+        return PlainSql.numberOrNull(connection, "SELECT id FROM __corrosion_table WHERE name = ?", name);
     }
 
     private static Map<String, Integer> ids(Connection connection, long table) throws SQLException {

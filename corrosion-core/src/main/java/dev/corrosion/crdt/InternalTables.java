@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.CorrosionException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -65,21 +66,11 @@ final class InternalTables {
 
     /** Returns the number stored under a name, or null. */
     static @Nullable Long meta(Connection connection, String name) throws SQLException {
-        try (PreparedStatement select =
-                connection.prepareStatement("SELECT value FROM __corrosion_meta WHERE name = ?")) {
-            select.setString(1, name);
-            try (ResultSet row = select.executeQuery()) {
-                return row.next() ? (Long) row.getLong(1) : null;
-            }
-        }
+        return PlainSql.numberOrNull(connection, "SELECT value FROM __corrosion_meta WHERE name = ?", name);
     }
 
     static void putMeta(Connection connection, String name, long value) throws SQLException {
-        try (PreparedStatement put = connection.prepareStatement("INSERT INTO __corrosion_meta (name, value)"
-                + " VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value")) {
-            put.setString(1, name);
-            put.setLong(2, value);
-            put.executeUpdate();
-        }
+        String put = "INSERT INTO __corrosion_meta (name, value) VALUES (?, ?)" + " ON CONFLICT DO UPDATE SET value = excluded.value";
+PlainSql.update(connection, put, name, value);
     }
 }

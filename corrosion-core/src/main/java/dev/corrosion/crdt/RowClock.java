@@ -64,7 +64,7 @@ final class RowClock {
 
     private boolean hasRecords() throws SQLException {
         PreparedStatement select = statements.get(clock.selectKnown);
-        bindKey(select, 1);
+        SqlValues.bindAll(select, 1, key);
         try (ResultSet rows = select.executeQuery()) {
             return rows.next();
         }
@@ -72,7 +72,7 @@ final class RowClock {
 
     private void load() throws SQLException {
         PreparedStatement select = statements.get(clock.selectRow);
-        bindKey(select, 1);
+        SqlValues.bindAll(select, 1, key);
         try (ResultSet rows = select.executeQuery()) {
             while (rows.next()) {
                 if (!known) {
@@ -190,7 +190,7 @@ final class RowClock {
         Map<Integer, Stamp> apart = apart(base);
         if (!storedApart.isEmpty() && !apart.keySet().containsAll(storedApart.keySet())) {
             PreparedStatement delete = statements.get(clock.deleteCells);
-            bindKey(delete, 1);
+            SqlValues.bindAll(delete, 1, key);
             delete.executeUpdate();
             storedApart.clear();
         }
@@ -272,7 +272,7 @@ final class RowClock {
                 write.setNull(3, Types.NULL);
             }
         }
-        bindKey(write, 3 + Stamp.COLUMNS);
+        SqlValues.bindAll(write, 3 + Stamp.COLUMNS, key);
         write.executeUpdate();
         stored = base;
         known = true;
@@ -282,14 +282,7 @@ final class RowClock {
         PreparedStatement put = statements.get(clock.putCell);
         put.setInt(1, id);
         stamp.bind(put, 2);
-        bindKey(put, 2 + Stamp.COLUMNS);
+        SqlValues.bindAll(put, 2 + Stamp.COLUMNS, key);
         put.executeUpdate();
-    }
-
-    private void bindKey(PreparedStatement statement, int from) throws SQLException {
-        int index = from;
-        for (Object value : key) {
-            SqlValues.bind(statement, index++, value);
-        }
     }
 }

@@ -158,7 +158,7 @@ final class RowMerge {
 
     private Map<String, @Nullable Object> readValues() throws SQLException {
         PreparedStatement select = statements.get(table.select());
-        bindKey(select, 1);
+        SqlValues.bindAll(select, 1, key);
         Map<String, @Nullable Object> read = new HashMap<>();
         try (ResultSet rows = select.executeQuery()) {
             if (rows.next()) {
@@ -189,12 +189,12 @@ final class RowMerge {
     private void writeTable() throws SQLException {
         if (delete) {
             PreparedStatement sql = statements.get(table.delete());
-            bindKey(sql, 1);
+            SqlValues.bindAll(sql, 1, key);
             touched |= sql.executeUpdate() > 0;
         }
         if (create || !values.isEmpty()) {
             PreparedStatement sql = statements.get(table.upsert(List.copyOf(values.keySet())));
-            int index = bindKey(sql, 1);
+            int index = SqlValues.bindAll(sql, 1, key);
             for (Object value : values.values()) {
                 SqlValues.bind(sql, index++, value);
             }
@@ -206,13 +206,5 @@ final class RowMerge {
         delete = false;
         create = false;
         values.clear();
-    }
-
-    private int bindKey(PreparedStatement sql, int from) throws SQLException {
-        int index = from;
-        for (Object value : key) {
-            SqlValues.bind(sql, index++, value);
-        }
-        return index;
     }
 }

@@ -94,24 +94,16 @@ final class RowRepair {
 
     private void delete() throws SQLException {
         PreparedStatement delete = statements.get(table.delete());
-        bindKey(delete);
+        SqlValues.bindAll(delete, 1, key);
         delete.executeUpdate();
     }
 
     private void write(Map<String, @Nullable Object> values) throws SQLException {
         PreparedStatement upsert = statements.get(table.upsert(List.copyOf(values.keySet())));
-        int index = bindKey(upsert);
+        int index = SqlValues.bindAll(upsert, 1, key);
         for (Object value : values.values()) {
             SqlValues.bind(upsert, index++, value);
         }
         upsert.executeUpdate();
-    }
-
-    private int bindKey(PreparedStatement sql) throws SQLException {
-        int index = 1;
-        for (Object value : key) {
-            SqlValues.bind(sql, index++, value);
-        }
-        return index;
     }
 }

@@ -165,11 +165,7 @@ final class TableChanges {
     }
 
     private byte[] key(ResultSet row) throws SQLException {
-        List<@Nullable Object> key = new ArrayList<>(keyParts);
-        for (int i = 1; i <= keyParts; i++) {
-            key.add(SqlValues.read(row, i));
-        }
-        return PackedKey.pack(key);
+return PackedKey.pack(TouchedRows.key(row, keyParts));
     }
 
     private static Set<Integer> numbers(@Nullable String list) {

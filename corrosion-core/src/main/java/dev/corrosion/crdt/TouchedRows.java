@@ -148,7 +148,7 @@ public final class TouchedRows {
         return select.executeQuery();
     }
 
-    private static List<@Nullable Object> key(ResultSet row, int width) throws SQLException {
+    static List<@Nullable Object> key(ResultSet row, int width) throws SQLException {
         List<@Nullable Object> key = new ArrayList<>(width);
         for (int i = 1; i <= width; i++) {
             key.add(SqlValues.read(row, i));

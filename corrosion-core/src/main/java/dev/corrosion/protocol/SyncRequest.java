@@ -39,9 +39,4 @@ public record SyncRequest(
         buckets = Collections.unmodifiableSet(new TreeSet<>(buckets));
         holds = Collections.unmodifiableMap(new TreeMap<>(holds));
     }
-
-    /** Creates a request about all actors. */
-    public static SyncRequest ofAll(Map<ActorId, ActorVersions> holds, Horizon horizon) {
-        return new SyncRequest(0, Set.of(0), 0, holds, horizon.fingerprint(), horizon);
-    }
 }

@@ -220,18 +220,9 @@ final class PlanRunner {
      * the most recent trigger first, and a user's trigger that writes the same row again must find it recorded.
      */
     private void dropRecordingTriggers(String table) throws SQLException {
-        List<String> names = new ArrayList<>();
-        try (PreparedStatement select = connection.prepareStatement("SELECT name FROM sqlite_schema"
-                + " WHERE type = 'trigger' AND tbl_name = ? COLLATE NOCASE AND substr(name, 1, ?) = ?")) {
-            select.setString(1, table);
-            select.setInt(2, PresentSchema.INTERNAL.length());
-            select.setString(3, PresentSchema.INTERNAL);
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    names.add(Objects.requireNonNull(rows.getString(1)));
-                }
-            }
-        }
+        String select = "SELECT name FROM sqlite_schema"
++ " WHERE type = 'trigger' AND tbl_name = ? COLLATE NOCASE AND substr(name, 1, length(?2)) = ?2";
+List<String> names = PlainSql.list(connection, select, row -> row.getString(1), table, PresentSchema.INTERNAL);
         try (Statement statement = connection.createStatement()) {
             for (String name : names) {
                 statement.execute("DROP TRIGGER " + quote(name));

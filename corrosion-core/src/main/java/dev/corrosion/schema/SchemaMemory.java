@@ -1,5 +1,6 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
@@ -33,23 +34,10 @@ record SchemaMemory(Set<Entry> entries) {
 
     /** Works on any connection, including read-only ones. */
     static SchemaMemory read(Connection connection) throws SQLException {
-        Set<Entry> entries = new LinkedHashSet<>();
-        try (Statement statement = connection.createStatement()) {
-            try (ResultSet table = statement.executeQuery("SELECT 1 FROM sqlite_schema WHERE name = '" + NAME + "'")) {
-                if (!table.next()) {
-                    return new SchemaMemory(Set.of());
-                }
-            }
-            try (ResultSet rows = statement.executeQuery("SELECT type, name, sql FROM " + NAME)) {
-                while (rows.next()) {
-                    entries.add(new Entry(
-                            Objects.requireNonNull(rows.getString(1)),
-                            Objects.requireNonNull(rows.getString(2)),
-                            Objects.requireNonNull(rows.getString(3))));
-                }
-            }
-        }
-        return new SchemaMemory(entries);
+if (PlainSql.number(connection, "SELECT 1 FROM sqlite_schema WHERE name = ?", NAME) == 0) {
+return new SchemaMemory(Set.of());
+}
+return new SchemaMemory(new LinkedHashSet<>(PlainSql.list(connection, "SELECT type, name, sql FROM " + NAME, row -> new Entry(row.getString(1), row.getString(2), row.getString(3)))));
     }
 
     boolean has(Kind kind, String name) {

@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.Threads;
 import dev.corrosion.store.MainFile.State;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -100,8 +101,7 @@ final class PosixFileGuard implements FileGuard {
 
     @Override
     public void start(Listener listener) {
-        Thread started = new Thread(() -> work(listener), "corrosion-files");
-        started.setDaemon(true);
+        Thread started = Threads.daemon("corrosion-files", () -> work(listener));
         thread = started;
         started.start();
     }

@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.Threads;
 import java.nio.channels.FileChannel;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -42,8 +43,7 @@ final class WalFlusher implements AutoCloseable {
     WalFlusher(FileChannel wal, Consumer<Throwable> onFailure) {
         this.wal = wal;
         this.onFailure = onFailure;
-        this.thread = new Thread(this::work, "corrosion-durability");
-        thread.setDaemon(true);
+        this.thread = Threads.daemon("corrosion-durability", this::work);
         thread.start();
     }
 

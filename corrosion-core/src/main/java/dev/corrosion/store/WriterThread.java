@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.Threads;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -50,8 +51,7 @@ final class WriterThread implements AutoCloseable {
         this.watchdog = watchdog;
         this.checkpoints = checkpoints;
         this.commits = new GroupCommit(connection, setup, queue, files, commitLock);
-        this.thread = new Thread(this::work, "corrosion-writer");
-        thread.setDaemon(true);
+        this.thread = Threads.daemon("corrosion-writer", this::work);
         thread.start();
     }
 

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Credentials(@Nullable ActorId actor, Set<String> tags) {
 
-    /** Credentials of an unknown node. */
-    public static final Credentials NONE = new Credentials(null, Set.of());
+    
 
     public Credentials {
         tags = Set.copyOf(tags);

@@ -43,6 +43,7 @@ class WireTest {
     private static final MemberRecord OTHER = new MemberRecord(B, "", V6, 0, ByteReader.MAX_NUMBER, Member.State.ALIVE);
     private static final MemberRecord SUSPECT = MEMBER.with(Member.State.SUSPECT);
 
+    private static final Horizon REQUESTED = new Horizon(Map.of(A, 7L), Map.of("todo", 4L));
     private static final Map<ActorId, ActorVersions> HOLDS = Map.of(
             A,
             ActorVersions.NONE,
@@ -83,7 +84,7 @@ class WireTest {
                 new RowsIncomplete(List.of(new IncompleteRow("größe", KEY, 3, List.of("a", "b")))),
                 new RowsConfirmed(List.of(true, false)),
                 new SyncBuckets(List.of(1L, -1L, 0L, Long.MAX_VALUE), new Fingerprint(3, 4)),
-                SyncRequest.ofAll(HOLDS, new Horizon(Map.of(A, 7L), Map.of("todo", 4L))),
+                new SyncRequest(0, Set.of(0), 0, HOLDS, REQUESTED.fingerprint(), REQUESTED),
                 new SyncRequest(8, Set.of(0, 9, 255), -5, HOLDS, new Fingerprint(5, 6), null),
                 new SyncHolds(HOLDS, 1L << 40),
                 new SyncFetch(

@@ -121,7 +121,7 @@ public final class PostgresServer implements AutoCloseable {
             log.warn("Failed to serve a PostgreSQL connection: {}", e.toString());
         } finally {
             if (!started) {
-                Wire.close(connection);
+                Translated.closeQuietly(connection);
             }
         }
     }
@@ -138,7 +138,7 @@ public final class PostgresServer implements AutoCloseable {
     /** Ends all connections. Open transactions are rolled back. */
     @Override
     public void close() {
-        Wire.close(socket);
+        Translated.closeQuietly(socket);
         sessions.close();
         backend.catalog().close();
     }

@@ -93,7 +93,7 @@ final class Translated implements AutoCloseable {
         try {
             resource.close();
         } catch (Exception e) {
-            log.debug("Failed to close a statement or result: {}", e.toString());
+            log.debug("Failed to close a socket, statement or result: {}", e.toString());
         }
     }
 

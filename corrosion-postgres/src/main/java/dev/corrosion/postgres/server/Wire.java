@@ -79,7 +79,7 @@ final class Wire implements AutoCloseable {
 
     /** Closes the connection without a farewell, for which TLS would wait. */
     void abort() {
-        close(connection);
+        Translated.closeQuietly(connection);
     }
 
     /** Sends an error, if the client still reads. */
@@ -95,14 +95,6 @@ final class Wire implements AutoCloseable {
 
     @Override
     public void close() {
-        close(socket);
-    }
-
-    static void close(Closeable socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            log.debug("Failed to close a PostgreSQL socket: {}", e.toString());
-        }
+        Translated.closeQuietly(socket);
     }
 }

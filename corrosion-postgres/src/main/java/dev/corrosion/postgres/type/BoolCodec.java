@@ -50,9 +50,7 @@ final class BoolCodec implements Codec {
 
     @Override
     public Object read(ByteBuffer in) {
-        if (in.remaining() != 1) {
-            throw Codec.invalidBinary(NAME);
-        }
+        Codec.requireSize(in, 1, NAME);
         return in.get() != 0 ? 1L : 0L;
     }
 }

@@ -45,6 +45,12 @@ interface Codec {
         return new PgException("22003", "value \"" + excerpt(value) + "\" does not fit into type " + type);
     }
 
+    static void requireSize(ByteBuffer in, int size, String type) {
+if (in.remaining() != size) {
+throw invalidBinary(type);
+}
+    }
+
     static PgException invalidBinary(String type) {
         return new PgException("22P03", "incorrect binary data format for type " + type);
     }

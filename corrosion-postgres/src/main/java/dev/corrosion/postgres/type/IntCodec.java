@@ -78,9 +78,7 @@ final class IntCodec implements Codec {
 
     @Override
     public Object read(ByteBuffer in) {
-        if (in.remaining() != size) {
-            throw Codec.invalidBinary(name);
-        }
+        Codec.requireSize(in, size, name);
         return switch (size) {
             case Short.BYTES -> (long) in.getShort();
             case Integer.BYTES -> min < 0 ? (long) in.getInt() : Integer.toUnsignedLong(in.getInt());

@@ -37,9 +37,7 @@ final class IntervalCodec implements Codec {
 
     @Override
     public Object read(ByteBuffer in) {
-        if (in.remaining() != SIZE) {
-            throw Codec.invalidBinary(NAME);
-        }
+        Codec.requireSize(in, SIZE, NAME);
         long micros = in.getLong();
         int days = in.getInt();
         return new Interval(in.getInt(), days, micros).toIso();

@@ -114,9 +114,7 @@ final class TimestampCodec implements Codec {
 
     @Override
     public Object read(ByteBuffer in) {
-        if (in.remaining() != SIZE) {
-            throw Codec.invalidBinary(name);
-        }
+        Codec.requireSize(in, SIZE, name);
         long micros = in.getLong();
         if (micros == Long.MAX_VALUE || micros == Long.MIN_VALUE) {
             throw new PgException("22008", "infinite timestamps are not supported; use NULL");

@@ -70,9 +70,7 @@ final class UuidCodec implements Codec {
 
     @Override
     public Object read(ByteBuffer in) {
-        if (in.remaining() != SIZE) {
-            throw Codec.invalidBinary(NAME);
-        }
+        Codec.requireSize(in, SIZE, NAME);
         return new UUID(in.getLong(), in.getLong()).toString();
     }
 }
