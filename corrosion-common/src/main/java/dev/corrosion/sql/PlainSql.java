@@ -58,14 +58,16 @@ public final class PlainSql {
     /** Returns the first column of the first row, or 0 if there is no row. */
     public static long number(Connection connection, String sql, Object... parameters) throws SQLException {
         Long number = numberOrNull(connection, sql, parameters);
-return number == null ? 0 : number;
+        return number == null ? 0 : number;
     }
 
     /** Like {@link #number}, but null if there is no row. */
-    public static @Nullable Long numberOrNull(Connection connection, String sql, Object... parameters) throws SQLException {
-try (PreparedStatement statement = connection.prepareStatement(sql); ResultSet row = bind(statement, parameters).executeQuery()) {
-return row.next() ? (Long) row.getLong(1) : null;
-}
+    public static @Nullable Long numberOrNull(Connection connection, String sql, Object... parameters)
+            throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql);
+                ResultSet row = bind(statement, parameters).executeQuery()) {
+            return row.next() ? (Long) row.getLong(1) : null;
+        }
     }
 
     /** Returns the first column of all rows. */

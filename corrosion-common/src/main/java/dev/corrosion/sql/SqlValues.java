@@ -1,12 +1,12 @@
 package dev.corrosion.sql;
 
-import java.util.List;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.values.internal.ValueType;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +84,8 @@ public final class SqlValues {
     }
 
     /** Binds values to consecutive parameters, and returns the index of the next one. */
-    public static int bindAll(PreparedStatement statement, int from, List<? extends @Nullable Object> values) throws SQLException {
+    public static int bindAll(PreparedStatement statement, int from, List<? extends @Nullable Object> values)
+            throws SQLException {
         int index = from;
         for (Object value : values) {
             bind(statement, index++, value);

@@ -1,10 +1,8 @@
 package dev.corrosion.crdt;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -70,7 +68,8 @@ final class InternalTables {
     }
 
     static void putMeta(Connection connection, String name, long value) throws SQLException {
-        String put = "INSERT INTO __corrosion_meta (name, value) VALUES (?, ?)" + " ON CONFLICT DO UPDATE SET value = excluded.value";
-PlainSql.update(connection, put, name, value);
+        String put = "INSERT INTO __corrosion_meta (name, value) VALUES (?, ?)"
+                + " ON CONFLICT DO UPDATE SET value = excluded.value";
+        PlainSql.update(connection, put, name, value);
     }
 }

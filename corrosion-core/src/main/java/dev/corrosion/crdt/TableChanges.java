@@ -165,7 +165,7 @@ final class TableChanges {
     }
 
     private byte[] key(ResultSet row) throws SQLException {
-return PackedKey.pack(TouchedRows.key(row, keyParts));
+        return PackedKey.pack(TouchedRows.key(row, keyParts));
     }
 
     private static Set<Integer> numbers(@Nullable String list) {

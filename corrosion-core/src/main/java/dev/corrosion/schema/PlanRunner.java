@@ -20,13 +20,10 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -221,8 +218,8 @@ final class PlanRunner {
      */
     private void dropRecordingTriggers(String table) throws SQLException {
         String select = "SELECT name FROM sqlite_schema"
-+ " WHERE type = 'trigger' AND tbl_name = ? COLLATE NOCASE AND substr(name, 1, length(?2)) = ?2";
-List<String> names = PlainSql.list(connection, select, row -> row.getString(1), table, PresentSchema.INTERNAL);
+                + " WHERE type = 'trigger' AND tbl_name = ? COLLATE NOCASE AND substr(name, 1, length(?2)) = ?2";
+        List<String> names = PlainSql.list(connection, select, row -> row.getString(1), table, PresentSchema.INTERNAL);
         try (Statement statement = connection.createStatement()) {
             for (String name : names) {
                 statement.execute("DROP TRIGGER " + quote(name));

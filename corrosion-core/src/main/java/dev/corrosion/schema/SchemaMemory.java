@@ -1,16 +1,14 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.SchemaPlan.Kind;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -34,10 +32,13 @@ record SchemaMemory(Set<Entry> entries) {
 
     /** Works on any connection, including read-only ones. */
     static SchemaMemory read(Connection connection) throws SQLException {
-if (PlainSql.number(connection, "SELECT 1 FROM sqlite_schema WHERE name = ?", NAME) == 0) {
-return new SchemaMemory(Set.of());
-}
-return new SchemaMemory(new LinkedHashSet<>(PlainSql.list(connection, "SELECT type, name, sql FROM " + NAME, row -> new Entry(row.getString(1), row.getString(2), row.getString(3)))));
+        if (PlainSql.number(connection, "SELECT 1 FROM sqlite_schema WHERE name = ?", NAME) == 0) {
+            return new SchemaMemory(Set.of());
+        }
+        return new SchemaMemory(new LinkedHashSet<>(PlainSql.list(
+                connection,
+                "SELECT type, name, sql FROM " + NAME,
+                row -> new Entry(row.getString(1), row.getString(2), row.getString(3)))));
     }
 
     boolean has(Kind kind, String name) {

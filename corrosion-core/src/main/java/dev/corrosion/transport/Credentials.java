@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Credentials(@Nullable ActorId actor, Set<String> tags) {
 
-    
-
     public Credentials {
         tags = Set.copyOf(tags);
     }

@@ -1,7 +1,5 @@
 package dev.corrosion.http.autoconfigure;
 
-import io.netty.handler.ssl.SslContext;
-import java.util.function.Supplier;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DurationRange;
 import dev.corrosion.Internal;
@@ -10,9 +8,11 @@ import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServerOptions;
+import io.netty.handler.ssl.SslContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;

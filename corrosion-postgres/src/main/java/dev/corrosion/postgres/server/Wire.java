@@ -2,7 +2,6 @@ package dev.corrosion.postgres.server;
 
 import dev.corrosion.postgres.protocol.MessageReader;
 import dev.corrosion.postgres.protocol.MessageWriter;
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;

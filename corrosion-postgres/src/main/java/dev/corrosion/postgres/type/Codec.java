@@ -46,9 +46,9 @@ interface Codec {
     }
 
     static void requireSize(ByteBuffer in, int size, String type) {
-if (in.remaining() != size) {
-throw invalidBinary(type);
-}
+        if (in.remaining() != size) {
+            throw invalidBinary(type);
+        }
     }
 
     static PgException invalidBinary(String type) {
