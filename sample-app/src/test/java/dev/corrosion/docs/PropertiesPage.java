@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -15,6 +17,7 @@ import java.util.stream.Collectors;
 final class PropertiesPage {
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9-]+(\\.[a-z0-9-]+)+(\\.\\*)?");
+    private static final Pattern AGENT_DEFAULT = Pattern.compile("\\| (`[^`]+`) \\| ([^|]+) \\|");
     private static final String ALL = ".*";
 
     private final TreeMap<String, ConfigurationProperty> unlisted = new TreeMap<>();
@@ -43,6 +46,24 @@ final class PropertiesPage {
             throw new IllegalArgumentException("the template lacks " + page.unlisted.keySet());
         }
         return String.join("\n", lines) + "\n";
+    }
+
+    /** Adds to the defaults those of an agent, which its page has in a table. */
+    static String withAgentDefaults(String page, String agentPage) {
+        String table = agentPage
+                .split("\\| property \\| default in an agent \\|", -1)[1]
+                .split("\n\n", -1)[0];
+        String result = page;
+        for (MatchResult row : AGENT_DEFAULT.matcher(table).results().toList()) {
+            Matcher cell = Pattern.compile("(?m)^\\| " + Pattern.quote(row.group(1)) + " \\|([^|]*) \\|")
+                    .matcher(result);
+            if (!cell.find()) {
+                throw new IllegalArgumentException("agent.md names " + row.group(1) + ", which does not exist");
+            }
+            String added = (cell.group(1).isEmpty() ? " none" : "") + "; in an agent " + row.group(2);
+            result = result.substring(0, cell.end(1)) + added + result.substring(cell.end(1));
+        }
+        return result;
     }
 
     private static boolean isName(String line) {

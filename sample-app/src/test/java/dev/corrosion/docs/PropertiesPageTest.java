@@ -30,7 +30,8 @@ class PropertiesPageTest {
         assertThat(properties)
                 .as("configuration metadata, which only a build with Maven generates")
                 .isNotEmpty();
-        String page = PropertiesPage.render(template(), properties);
+        String page = PropertiesPage.withAgentDefaults(
+                PropertiesPage.render(template(), properties), Files.readString(PAGE.resolveSibling("agent.md")));
         if (Boolean.getBoolean(WRITE)) {
             Files.writeString(PAGE, page);
         }
