@@ -11,7 +11,11 @@ public final class WebSecurity {
 
     private WebSecurity() {}
 
-    /** @param filterChain class of the beans that Spring Security needs */
+    /**
+     * Returns whether the application has Spring Security.
+     *
+     * @param filterChain class of the beans that Spring Security needs
+     */
     public static boolean hasSecurity(ListableBeanFactory beans, String filterChain) {
         ClassLoader loader = WebSecurity.class.getClassLoader();
         return ClassUtils.isPresent(filterChain, loader)
