@@ -67,7 +67,7 @@ class ApiSignaturesTests {
         List<String> signatures = new ArrayList<>();
         for (String module : modules()) {
             classesOf(ROOT.resolve(module).resolve(CLASSES)).stream()
-                    .filter(type -> !isApi(type))
+                    .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC) && !isApi(type))
                     .forEach(type -> internal.add(type.getName()));
             Path file = ROOT.resolve(module).resolve("api.txt");
             signatures.addAll(Files.exists(file) ? Files.readAllLines(file) : List.of());
