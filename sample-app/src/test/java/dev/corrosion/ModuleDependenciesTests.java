@@ -64,7 +64,12 @@ class ModuleDependenciesTests {
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.http")),
-            Map.entry("config", Set.of("dev.corrosion.spring", "dev.corrosion.spring.autoconfigure")),
+            Map.entry(
+                    "config",
+                    Set.of(
+                            "dev.corrosion.spring",
+                            "dev.corrosion.spring.internal",
+                            "dev.corrosion.spring.autoconfigure")),
             Map.entry(
                     "console",
                     Set.of(
@@ -80,6 +85,7 @@ class ModuleDependenciesTests {
                     Set.of(
                             "dev.corrosion.client.internal",
                             "dev.corrosion.spring.internal",
+                            "dev.corrosion.spring",
                             "dev.corrosion.http.AccessToken", // in deprecated signatures only
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.store.ConnectionExtension")),
@@ -94,6 +100,8 @@ class ModuleDependenciesTests {
             Map.entry(
                     "agent",
                     Set.of(
+                            "dev.corrosion.spring",
+                            "dev.corrosion.spring.internal",
                             "dev.corrosion.spring.actuate",
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.http",

@@ -2,7 +2,9 @@ package dev.corrosion.agent;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.http.ApiExtension;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.autoconfigure.CorrosionOptionsCustomizer;
+import dev.corrosion.spring.internal.Databases;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
@@ -32,7 +34,9 @@ class AgentConfiguration {
     }
 
     @Bean
-    ApiExtension metricsEndpoint(Corrosion corrosion, ObjectProvider<MeterBinder> others) {
-        return new MetricsEndpoint(corrosion, others.orderedStream().toList());
+    ApiExtension metricsEndpoint(
+            Corrosion corrosion, ObjectProvider<CorrosionDatabases> databases, ObjectProvider<MeterBinder> others) {
+        return new MetricsEndpoint(
+                Databases.of(corrosion, databases), others.orderedStream().toList());
     }
 }

@@ -1,9 +1,9 @@
 package dev.corrosion.agent;
 
-import dev.corrosion.Corrosion;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.actuate.CorrosionMetrics;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -29,14 +29,14 @@ final class MetricsEndpoint implements ApiExtension, AutoCloseable {
     private static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
     private static final int OK = 200;
 
-    private final Corrosion corrosion;
+    private final CorrosionDatabases databases;
     private final List<MeterBinder> others;
     private final JvmGcMetrics collections = new JvmGcMetrics();
     private @Nullable PrometheusMeterRegistry registry;
 
     /** @param others meters in addition to those of the node and its process */
-    MetricsEndpoint(Corrosion corrosion, List<MeterBinder> others) {
-        this.corrosion = corrosion;
+    MetricsEndpoint(CorrosionDatabases databases, List<MeterBinder> others) {
+        this.databases = databases;
         this.others = others;
     }
 
@@ -66,7 +66,7 @@ final class MetricsEndpoint implements ApiExtension, AutoCloseable {
         PrometheusMeterRegistry known = registry;
         if (known == null) {
             known = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-            new CorrosionMetrics(corrosion).bindTo(known);
+            new CorrosionMetrics(databases.global(), databases.named()).bindTo(known);
             new JvmMemoryMetrics().bindTo(known);
             new JvmThreadMetrics().bindTo(known);
             new ProcessorMetrics().bindTo(known);

@@ -2,6 +2,8 @@ package dev.corrosion.cli;
 
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.internal.DatabaseNames;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,12 @@ final class AgentOptions {
             description = "Access token. Environment variable: CORROSION_AGENT_TOKEN")
     private @Nullable String token;
 
+    @Option(
+            names = "--database",
+            paramLabel = "NAME",
+            description = "Named database to use, which the agent must hold. Default: global")
+    private @Nullable String database;
+
     private boolean diagnostics;
 
     /** Accepts agents that lack the data of their cluster. */
@@ -46,6 +54,12 @@ final class AgentOptions {
         return token == null || token.isEmpty() ? null : token;
     }
 
+    /** Returns the address of a path of the HTTP API at the first agent, for the selected database. */
+    URI address(String path) {
+        ClientOptions options = ClientOptions.of(agents).withDatabase(database);
+        return options.agents().get(0).resolve(DatabaseNames.path(options.database(), path));
+    }
+
     /** Connects to the first agent that answers. */
     CorrosionClient connect() {
         return connect(agents, CONNECT);
@@ -55,6 +69,7 @@ final class AgentOptions {
         ClientOptions options = ClientOptions.of(others)
                 .withName("command line")
                 .withToken(token())
+                .withDatabase(database)
                 .withTimeouts(timeout, REQUEST);
         return diagnostics ? CorrosionClient.connectForDiagnostics(options) : CorrosionClient.connect(options);
     }

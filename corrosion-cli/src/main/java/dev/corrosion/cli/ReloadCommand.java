@@ -1,7 +1,6 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.client.ClientOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -38,7 +37,7 @@ final class ReloadCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        URI address = ClientOptions.of(agent.agents()).agents().get(0).resolve("/v1/schema/reload");
+        URI address = agent.address("/v1/schema/reload");
         HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection();
         connection.setRequestMethod("PUT");
         connection.setReadTimeout(TIMEOUT);

@@ -93,7 +93,13 @@ final class AgentConnection implements AutoCloseable {
             socket.setSoTimeout(CONNECT_MILLIS);
             socket.connect(new InetSocketAddress(host(agent), agent.getPort()), CONNECT_MILLIS);
             Socket used = agent.getScheme().equals("https") ? secure(socket, agent, options) : socket;
-            Handshake.perform(agent, options.token(), diagnostics, used.getInputStream(), used.getOutputStream());
+            Handshake.perform(
+                    agent,
+                    options.database(),
+                    options.token(),
+                    diagnostics,
+                    used.getInputStream(),
+                    used.getOutputStream());
             return new AgentConnection(agent, socket, used, client, options.name());
         } catch (IOException | RuntimeException e) {
             socket.close();

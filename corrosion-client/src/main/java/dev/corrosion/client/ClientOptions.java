@@ -1,6 +1,7 @@
 package dev.corrosion.client;
 
 import dev.corrosion.Secrets;
+import dev.corrosion.internal.DatabaseNames;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls supplies the TLS context for {@code https} addresses; null for the JVM's default
  * @param connectTimeout maximum time to wait for the first connection
  * @param requestTimeout maximum time of a request, including the time to connect again
+ * @param database named database to use, which the agents must hold; null for the global one
  */
 public record ClientOptions(
         List<URI> agents,
@@ -26,7 +28,8 @@ public record ClientOptions(
         @Nullable String token,
         @Nullable Supplier<SSLContext> tls,
         Duration connectTimeout,
-        Duration requestTimeout) {
+        Duration requestTimeout,
+        @Nullable String database) {
 
     /** Port of an agent if the address has none. */
     public static final int DEFAULT_PORT = 8788;
@@ -46,6 +49,22 @@ public record ClientOptions(
             throw new IllegalArgumentException(
                     "timeouts of the agent must be positive: " + connectTimeout + " and " + requestTimeout);
         }
+        if (database != null && !DatabaseNames.isValid(database)) {
+            throw new IllegalArgumentException(
+                    "'" + database + "' is not the name of a database: it " + DatabaseNames.RULE);
+        }
+        database = DatabaseNames.GLOBAL.equals(database) ? null : database;
+    }
+
+    /** Creates options for the global database. */
+    public ClientOptions(
+            List<URI> agents,
+            String name,
+            @Nullable String token,
+            @Nullable Supplier<SSLContext> tls,
+            Duration connectTimeout,
+            Duration requestTimeout) {
+        this(agents, name, token, tls, connectTimeout, requestTimeout, null);
     }
 
     /**
@@ -60,19 +79,24 @@ public record ClientOptions(
     }
 
     public ClientOptions withName(String newName) {
-        return new ClientOptions(agents, newName, token, tls, connectTimeout, requestTimeout);
+        return new ClientOptions(agents, newName, token, tls, connectTimeout, requestTimeout, database);
     }
 
     public ClientOptions withToken(@Nullable String newToken) {
-        return new ClientOptions(agents, name, newToken, tls, connectTimeout, requestTimeout);
+        return new ClientOptions(agents, name, newToken, tls, connectTimeout, requestTimeout, database);
     }
 
     public ClientOptions withTls(@Nullable Supplier<SSLContext> newTls) {
-        return new ClientOptions(agents, name, token, newTls, connectTimeout, requestTimeout);
+        return new ClientOptions(agents, name, token, newTls, connectTimeout, requestTimeout, database);
     }
 
     public ClientOptions withTimeouts(Duration newConnectTimeout, Duration newRequestTimeout) {
-        return new ClientOptions(agents, name, token, tls, newConnectTimeout, newRequestTimeout);
+        return new ClientOptions(agents, name, token, tls, newConnectTimeout, newRequestTimeout, database);
+    }
+
+    /** Selects a named database; null for the global one. An agent that does not hold it refuses the client. */
+    public ClientOptions withDatabase(@Nullable String newDatabase) {
+        return new ClientOptions(agents, name, token, tls, connectTimeout, requestTimeout, newDatabase);
     }
 
     private static URI address(String text) {
@@ -101,6 +125,7 @@ public record ClientOptions(
     /** Omits the token, so that it cannot reach a log. */
     @Override
     public String toString() {
-        return "ClientOptions[agents=" + agents + ", name=" + name + "]";
+        return "ClientOptions[agents=" + agents + ", name=" + name + (database == null ? "" : ", database=" + database)
+                + "]";
     }
 }

@@ -2,6 +2,7 @@ package dev.corrosion.client;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.client.protocol.SessionCodec;
+import dev.corrosion.internal.DatabaseNames;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -19,6 +20,7 @@ final class Handshake {
     private static final int MAX_ERROR_BYTES = 4 << 10;
     private static final int SWITCHING_PROTOCOLS = 101;
     private static final int BAD_REQUEST = 400;
+    private static final int NOT_FOUND = 404;
     private static final int SERVER_ERROR = 500;
     private static final int MISDIRECTED = 421;
 
@@ -38,12 +40,19 @@ final class Handshake {
      * @throws RefusedException if trying again is pointless
      * @throws IOException if the connection fails or the agent is not ready
      */
-    static void perform(URI agent, @Nullable String token, boolean diagnostics, InputStream in, OutputStream out)
+    static void perform(
+            URI agent,
+            @Nullable String database,
+            @Nullable String token,
+            boolean diagnostics,
+            InputStream in,
+            OutputStream out)
             throws IOException {
-        String request = "GET " + SessionCodec.PATH + " HTTP/1.1\r\nHost: " + agent.getAuthority()
-                + "\r\nConnection: Upgrade\r\nUpgrade: " + SessionCodec.PROTOCOL + "\r\n"
-                + (diagnostics ? "Corrosion-Diagnostics: true\r\n" : "")
-                + (token == null ? "" : "Authorization: Bearer " + token + "\r\n") + "\r\n";
+        String request =
+                "GET " + DatabaseNames.path(database, SessionCodec.PATH) + " HTTP/1.1\r\nHost: " + agent.getAuthority()
+                        + "\r\nConnection: Upgrade\r\nUpgrade: " + SessionCodec.PROTOCOL + "\r\n"
+                        + (diagnostics ? "Corrosion-Diagnostics: true\r\n" : "")
+                        + (token == null ? "" : "Authorization: Bearer " + token + "\r\n") + "\r\n";
         out.write(request.getBytes(StandardCharsets.ISO_8859_1));
         out.flush();
         String head = head(in);
@@ -53,7 +62,11 @@ final class Handshake {
         }
         String reason = "agent " + agent + " refused the session with status " + status + ": " + error(head, in);
         if (status >= BAD_REQUEST && status < SERVER_ERROR) {
-            throw new RefusedException(reason + remedy(status));
+            throw new RefusedException(reason
+                    + (database != null && status == NOT_FOUND
+                            ? "; the agent must hold the database " + database
+                                    + ", which agents of earlier versions cannot"
+                            : remedy(status)));
         }
         throw new IOException(reason);
     }

@@ -15,6 +15,19 @@ public interface SeedRegistry extends AutoCloseable {
     /** Returns the addresses of the other nodes. May block. */
     List<InetSocketAddress> addresses();
 
+    /**
+     * Returns whether it lists the holders of a named database. Such a node belongs to a cluster even while it is the only one, and
+     * treats the addresses like those of configured seed nodes. {@link #addresses} then does not block.
+     */
+    default boolean listsHolders() {
+        return false;
+    }
+
+    /** Returns warnings for the status of the node. Does not block. */
+    default List<String> warnings() {
+        return List.of();
+    }
+
     @Override
     void close();
 }

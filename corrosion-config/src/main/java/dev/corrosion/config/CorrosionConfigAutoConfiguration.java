@@ -1,8 +1,10 @@
 package dev.corrosion.config;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
+import dev.corrosion.spring.internal.Databases;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -30,7 +32,11 @@ public final class CorrosionConfigAutoConfiguration {
     @ConditionalOnBean(ContextRefresher.class)
     @ConditionalOnBooleanProperty(name = "corrosion.config.refresh", matchIfMissing = true)
     ConfigRefresher corrosionConfigRefresher(
-            Corrosion corrosion, ContextRefresher refresher, ObjectProvider<LoadedConfig> loaded) {
-        return new ConfigRefresher(corrosion, refresher, loaded.getIfAvailable(LoadedConfig::new));
+            Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> databases,
+            ContextRefresher refresher,
+            ObjectProvider<LoadedConfig> loaded) {
+        return new ConfigRefresher(
+                Databases.global(corrosion, databases), refresher, loaded.getIfAvailable(LoadedConfig::new));
     }
 }

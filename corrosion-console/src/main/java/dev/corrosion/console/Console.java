@@ -9,8 +9,13 @@ import dev.corrosion.http.ApiResponse;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
+import dev.corrosion.internal.DatabaseNames;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -31,20 +36,36 @@ public final class Console implements ApiHandler, AutoCloseable {
     static final HttpApiLimits LIMITS = new HttpApiLimits(1L << 20, 1, 32, 64, 100_000, Duration.ofSeconds(30));
 
     private static final String DATA = "/api/";
+    private static final Pattern OF_DATABASE = Pattern.compile("/databases/([^/]+)(.*)");
     private static final int OK = 200;
 
     private final Corrosion corrosion;
     private final ConsoleOptions options;
     private final Access access;
     private final PageFiles files;
+    private final String database;
+    private final List<String> databases;
+    private final Map<String, Console> named = new HashMap<>();
     private @Nullable HttpApi api;
 
     /** @param corrosion the node; it is not closed with the console */
     public Console(Corrosion corrosion, ConsoleOptions options) {
+        this(corrosion, Map.of(), options);
+    }
+
+    /** Creates the console of the global database, with one for each named database below {@code /databases/NAME/}. */
+    public Console(Corrosion global, Map<String, Corrosion> named, ConsoleOptions options) {
+        this(global, DatabaseNames.GLOBAL, named.keySet().stream().sorted().toList(), options, options.path());
+        named.forEach((name, node) -> this.named.put(name, new Console(node, name, databases, options, "/" + name)));
+    }
+
+    private Console(Corrosion corrosion, String database, List<String> databases, ConsoleOptions options, String path) {
+        this.database = database;
+        this.databases = databases;
         this.corrosion = corrosion;
         this.options = options;
         this.access = new Access(options);
-        this.files = new PageFiles(options.path());
+        this.files = new PageFiles(path);
     }
 
     /** Returns the console for the port of the HTTP API, where the rules of the API for tokens apply. */
@@ -58,9 +79,21 @@ public final class Console implements ApiHandler, AutoCloseable {
 
     @Override
     public Mono<ApiResponse> handle(ApiRequest request) {
-        return Mono.defer(() -> request.path().startsWith(DATA) ? data(request) : Mono.just(files.answer(request)))
+        return Mono.defer(() -> route(request))
                 .onErrorResume(ApiException.class, e -> Mono.just(HttpApi.refusal(e)))
                 .map(ResponseHeaders::secure);
+    }
+
+    private Mono<ApiResponse> route(ApiRequest request) {
+        Matcher selected = OF_DATABASE.matcher(request.path());
+        if (selected.matches()) {
+            Console other = named.get(selected.group(1));
+            if (other == null) {
+                throw ApiException.notFound("this node does not hold a named database of that name");
+            }
+            return other.route(new ConsoleRequest(request, selected.group(2), request.isTrusted(), request.granted()));
+        }
+        return request.path().startsWith(DATA) ? data(request) : Mono.just(files.answer(request));
     }
 
     private Mono<ApiResponse> data(ApiRequest request) {
@@ -85,7 +118,7 @@ public final class Console implements ApiHandler, AutoCloseable {
             known = new HttpApi(
                     corrosion,
                     new HttpApiOptions(options.tokens(), false, LIMITS),
-                    List.of(new ConsoleData(corrosion)));
+                    List.of(new ConsoleData(corrosion, database, databases)));
             api = known;
         }
         return known;
@@ -93,6 +126,7 @@ public final class Console implements ApiHandler, AutoCloseable {
 
     @Override
     public synchronized void close() {
+        named.values().forEach(Console::close);
         if (api != null) {
             api.close();
         }

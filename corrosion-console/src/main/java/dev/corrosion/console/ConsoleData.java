@@ -29,16 +29,25 @@ final class ConsoleData implements ApiExtension {
     private final Map<String, Function<Call, Fields>> changes;
     private final FollowLimit follow;
 
-    ConsoleData(Corrosion corrosion) {
+    /**
+     * @param name name of this database
+     * @param named names of the named databases of the process
+     */
+    ConsoleData(Corrosion corrosion, String name, List<String> named) {
         Database database = new Database(corrosion);
         Supplier<NodeStatus> status = new Recent<>(Duration.ofSeconds(1), corrosion::status);
         InstanceList instances = new InstanceList(database);
         ServiceList services = new ServiceList(database, status);
         Diagnosis diagnosis = Diagnosis.recent(corrosion, Duration.ofSeconds(3), Duration.ofSeconds(Database.SECONDS));
+        NodeView node = new NodeView(status, services, diagnosis);
         TableList tables = new TableList(corrosion, database);
         ListenerList listeners = new ListenerList(database, status);
         views = Map.ofEntries(
-                Map.entry("node", new NodeView(status, services, diagnosis)::answer),
+                Map.entry(
+                        "node",
+                        call -> named.isEmpty()
+                                ? node.answer(call)
+                                : node.answer(call).with("shownDatabase", name).with("namedDatabases", named)),
                 Map.entry("members", new MemberList(status)::answer),
                 Map.entry("services", services::answer),
                 Map.entry("instances", instances::answer),

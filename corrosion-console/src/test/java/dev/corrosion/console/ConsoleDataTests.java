@@ -50,7 +50,7 @@ class ConsoleDataTests {
                 .host("127.0.0.1")
                 .port(0)
                 .build());
-        data = new ConsoleData(node);
+        data = new ConsoleData(node, "global", List.of());
     }
 
     @AfterEach

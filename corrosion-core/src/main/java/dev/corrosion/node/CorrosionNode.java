@@ -120,7 +120,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
         Database database = host.openDatabase(options, replica);
         try {
             StartupState state = Futures.join(database.writeInternal(
-                    connection -> StartupState.load(connection, replica, options, host.clock())));
+                    connection -> StartupState.load(connection, replica, options, host.clock(), seeds.listsHolders())));
             Transport transport = host.openTransport(options, binding, replica.actorId());
             try {
                 EventLoop loop = host.newLoop();

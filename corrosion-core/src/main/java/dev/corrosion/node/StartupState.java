@@ -26,8 +26,13 @@ record StartupState(Ledger ledger, List<MemberRecord> members, TombstoneCollecto
 
     private static final Logger log = LoggerFactory.getLogger(StartupState.class);
 
-    /** Migrates the database to the declared schema, then reads the state. */
-    static StartupState load(Connection connection, Replica replica, CorrosionOptions options, Clock clock)
+    /**
+     * Migrates the database to the declared schema, then reads the state.
+     *
+     * @param named whether it is a named database, which expects other holders even if it has no seed nodes
+     */
+    static StartupState load(
+            Connection connection, Replica replica, CorrosionOptions options, Clock clock, boolean named)
             throws SQLException {
         MemberStore.createTable(connection); // declared views may read it
         // Rows of a table that becomes replicated are changes of this actor, so this is a recorded transaction.
@@ -44,6 +49,8 @@ record StartupState(Ledger ledger, List<MemberRecord> members, TombstoneCollecto
             JoiningMark.clear(connection);
         } else {
             JoiningMark.setIfNew(connection);
+        }
+        if (named || !options.cluster().bootstrap().isEmpty()) {
             InsertStatement.markClustered(connection);
         }
         PartialVersions.createTable(connection);

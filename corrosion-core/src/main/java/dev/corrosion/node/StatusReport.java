@@ -101,6 +101,7 @@ final class StatusReport {
         warnings.addAll(parts.stalls().stalled());
         warnings.addAll(parts.replication().applier().holdBack().warnings());
         warnings.addAll(parts.membership().connectivity().warnings());
+        warnings.addAll(parts.membership().holderWarnings());
         warnings.addAll(parts.security().warnings(now));
         warnings.addAll(parts.backups().warnings());
         warnings.addAll(GivenUpRows.warnings(parts));

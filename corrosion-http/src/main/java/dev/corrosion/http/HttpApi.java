@@ -6,6 +6,7 @@ import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Internal;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.client.protocol.SessionCodec;
+import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.ReadAccess;
 import dev.corrosion.internal.access.RefusedException;
@@ -60,6 +61,7 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
     private final Map<String, Route> routes;
     private final List<ApiExtension> extensions;
     private final List<ApiMount> mounts;
+    private final Map<String, HttpApi> named;
     private final HttpApiLimits limits;
     private final Gate requests;
     private final Subscriptions subscriptions;
@@ -90,6 +92,21 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
      * @param corrosion the node; it is not closed with the API
      */
     public HttpApi(Corrosion corrosion, HttpApiOptions options, List<ApiExtension> extensions, List<ApiMount> mounts) {
+        this(corrosion, options, extensions, mounts, Map.of());
+    }
+
+    /**
+     * Creates the API of a node that holds named databases.
+     *
+     * @param named their APIs, which are served below {@code /v1/databases/NAME/} and closed with this one
+     */
+    public HttpApi(
+            Corrosion corrosion,
+            HttpApiOptions options,
+            List<ApiExtension> extensions,
+            List<ApiMount> mounts,
+            Map<String, HttpApi> named) {
+        this.named = Map.copyOf(named);
         this.corrosion = corrosion;
         this.extensions = List.copyOf(extensions);
         this.mounts = List.copyOf(mounts);
@@ -143,6 +160,10 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
             }
         }
         return Mono.defer(() -> {
+                    DatabaseRequest selecting = DatabaseRequest.of(request);
+                    if (selecting != null) {
+                        return selected(selecting).handle(selecting);
+                    }
                     if (request.path().equals(READY)) {
                         return Mono.just(ready(request));
                     }
@@ -167,11 +188,24 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
      * @throws ApiException if the client lacks a valid token, or the node is unavailable and the client wants more than its status
      */
     public ClientSession openSession(ApiRequest request, ClientSession.Output output) {
+        DatabaseRequest selecting = DatabaseRequest.of(request);
+        if (selecting != null) {
+            return selected(selecting).openSession(selecting, output);
+        }
         Caller caller = authenticator.caller(request);
         if (!Boolean.parseBoolean(request.header("corrosion-diagnostics"))) {
             requireAvailable();
         }
         return sessions.open(caller, output);
+    }
+
+    private HttpApi selected(DatabaseRequest request) {
+        HttpApi api = request.database().equals(DatabaseNames.GLOBAL) ? this : named.get(request.database());
+        if (api == null) {
+            authenticator.caller(request); // only clients may learn the names
+            throw ApiException.notFound(DatabaseNames.notHeld(request.database(), named.keySet()));
+        }
+        return api;
     }
 
     private void requireAvailable() {
@@ -185,7 +219,11 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
         if (!request.method().equals("GET")) {
             throw ApiException.methodNotAllowed("GET");
         }
-        boolean ready = corrosion.unavailable().isEmpty();
+        // A rollout must not replace the next holder before this one has its copies.
+        boolean ready = corrosion.unavailable().isEmpty()
+                && (request instanceof DatabaseRequest
+                        || named.values().stream()
+                                .allMatch(api -> api.corrosion.unavailable().isEmpty()));
         return Responses.json(
                 ready ? 200 : ApiException.UNAVAILABLE, json -> json.writeBooleanProperty("ready", ready));
     }
@@ -283,6 +321,7 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
     /** Waits up to some seconds for tasks in progress. Servers have to end open streams before. */
     @Override
     public void close() {
+        named.values().forEach(HttpApi::close);
         sessions.close();
         workers.close();
         resultWorkers.close();

@@ -4,6 +4,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Internal;
 import dev.corrosion.SchemaPlan;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,9 +18,17 @@ public final class SchemaReloader {
 
     private final Corrosion corrosion;
     private final Supplier<CorrosionOptions> options;
+    private final Map<String, Supplier<SchemaPlan>> named;
 
     /** @param options reads the schema files each time */
     public SchemaReloader(Corrosion corrosion, Supplier<CorrosionOptions> options) {
+        this(corrosion, options, Map.of());
+    }
+
+    /** @param named reloads each named database */
+    public SchemaReloader(
+            Corrosion corrosion, Supplier<CorrosionOptions> options, Map<String, Supplier<SchemaPlan>> named) {
+        this.named = Map.copyOf(named);
         this.corrosion = corrosion;
         this.options = options;
     }
@@ -33,6 +43,13 @@ public final class SchemaReloader {
         CorrosionOptions now = options.get();
         SchemaPlan plan = corrosion.migrate(now.schema(), now.allowDestructiveSchema());
         log.info("Reloaded the schema: {}", plan);
+        return plan;
+    }
+
+    /** Like {@link #reload()}, for a named database that this node holds. */
+    public synchronized SchemaPlan reload(String database) {
+        SchemaPlan plan = Objects.requireNonNull(named.get(database), database).get();
+        log.info("Reloaded the schema of database {}: {}", database, plan);
         return plan;
     }
 }

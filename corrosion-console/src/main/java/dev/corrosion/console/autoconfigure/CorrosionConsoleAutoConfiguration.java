@@ -6,9 +6,12 @@ import dev.corrosion.http.ApiMount;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.autoconfigure.CorrosionHttpAutoConfiguration;
 import dev.corrosion.http.autoconfigure.CorrosionHttpProperties;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
+import dev.corrosion.spring.internal.Databases;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -36,8 +39,13 @@ public final class CorrosionConsoleAutoConfiguration {
     @Bean
     @ConditionalOnNotWebApplication
     ApiMount corrosionConsole(
-            Corrosion corrosion, CorrosionConsoleProperties properties, CorrosionHttpProperties http) {
-        return new Console(corrosion, ConsoleSecurity.onPortOfApi(properties, http)).onPortOfApi();
+            Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> provider,
+            CorrosionConsoleProperties properties,
+            CorrosionHttpProperties http) {
+        CorrosionDatabases databases = Databases.of(corrosion, provider);
+        return new Console(databases.global(), databases.named(), ConsoleSecurity.onPortOfApi(properties, http))
+                .onPortOfApi();
     }
 
     @Bean

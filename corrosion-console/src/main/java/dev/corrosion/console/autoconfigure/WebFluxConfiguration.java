@@ -5,9 +5,12 @@ import dev.corrosion.console.Console;
 import dev.corrosion.console.webflux.WebFluxConsole;
 import dev.corrosion.http.autoconfigure.CorrosionHttpProperties;
 import dev.corrosion.http.webflux.WebFluxMount;
+import dev.corrosion.spring.CorrosionDatabases;
+import dev.corrosion.spring.internal.Databases;
 import dev.corrosion.spring.internal.WebSecurity;
 import java.util.Map;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -29,12 +32,17 @@ class WebFluxConfiguration {
     @Bean
     Console corrosionConsole(
             Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> provider,
             CorrosionConsoleProperties properties,
             CorrosionHttpProperties http,
             ListableBeanFactory beans,
             Environment environment) {
         boolean secured = WebSecurity.hasSecurity(beans, FILTER_CHAIN);
-        return new Console(corrosion, ConsoleSecurity.inApplication(properties, http, environment, secured));
+        CorrosionDatabases databases = Databases.of(corrosion, provider);
+        return new Console(
+                databases.global(),
+                databases.named(),
+                ConsoleSecurity.inApplication(properties, http, environment, secured));
     }
 
     /** Not a candidate for others, since the HTTP API has a bean of this type, too. */

@@ -1,6 +1,6 @@
 import './theme.js';
 import { get, hasToken, setToken } from './api.js';
-import { byId } from './dom.js';
+import { byId, h } from './dom.js';
 import { showConfig } from './config.js';
 import { showInstances, showServices } from './services.js';
 import { showListener, showListeners } from './listeners.js';
@@ -56,10 +56,26 @@ function showNode() {
   const problems = node.attention.filter(item => item.level === 'problem').length;
   document.title = `${problems ? `(${problems}) ` : ''}${node.name} · Corrosion`;
   byId('self').textContent = `${node.name}, ${node.address}`;
+  showDatabases();
   byId('forget').hidden = !hasToken();
   byId('login').hidden = true;
   byId('views').hidden = false;
   for (const item of document.querySelectorAll('[data-needs]')) item.hidden = !node.views.includes(item.dataset.needs);
+}
+
+/** Offers the databases of the node, if it has named ones. Each has a page of its own. */
+function showDatabases() {
+  const choice = byId('database');
+  if (!node.namedDatabases || !choice.hidden) return;
+  const root = node.shownDatabase === 'global' ? './' : '../../';
+  choice.append(...['global', ...node.namedDatabases].map(name => h('option', { value: name }, 'Database ' + name)));
+  choice.value = node.shownDatabase;
+  choice.hidden = false;
+  choice.onchange = () => {
+    const name = choice.value;
+    choice.value = node.shownDatabase; // the browser may show this page again
+    location.assign(name === 'global' ? root : `${root}databases/${name}/`);
+  };
 }
 
 /** Gets the state of the node and refreshes the view. Pauses while nobody looks. */

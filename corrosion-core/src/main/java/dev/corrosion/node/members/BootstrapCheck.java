@@ -101,7 +101,9 @@ final class BootstrapCheck {
                     "this node is alone: no seed node answers at "
                             + named.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
                             + (named.size() > MAX_NAMED ? " and " + (named.size() - MAX_NAMED) + " more" : "")
-                            + ". It keeps trying. Check corrosion.cluster.bootstrap, whether nodes run there, and whether"
+                            + ". It keeps trying. Check "
+                            + (seeds.listsHolders() ? "corrosion.database.port" : "corrosion.cluster.bootstrap")
+                            + ", whether nodes run there, and whether"
                             + " the firewalls allow UDP packets to and from these ports");
         }
     }

@@ -281,6 +281,11 @@ public final class Membership implements MemberView {
         return connectivity;
     }
 
+    /** Returns the warnings about the other holders of a named database. Any thread. */
+    public List<String> holderWarnings() {
+        return seeds.warnings();
+    }
+
     /** Returns a description of the problem if another live node has the identity of this one. */
     public Optional<String> identityConflict() {
         return conflict.filter(seen -> loop.now() - seen.lastSeen() < CONFLICT_NANOS)

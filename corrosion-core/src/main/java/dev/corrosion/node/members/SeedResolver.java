@@ -125,6 +125,9 @@ public final class SeedResolver implements AutoCloseable {
 
     /** Returns whether all names are resolved, and each address is this node's or that of a present member. */
     boolean areAmong(InetSocketAddress self, List<MemberRecord> members) {
+        if (listsHolders()) {
+            return false; // a new node at the address of a lost holder must not begin the database anew
+        }
         Found last = found;
         Set<InetSocketAddress> others = new LinkedHashSet<>(last.addresses());
         others.remove(self);
@@ -137,7 +140,7 @@ public final class SeedResolver implements AutoCloseable {
 
     /** Returns the members of the last run; with a registry, those that are not listed have left. Not on the event loop. */
     List<MemberRecord> update(List<MemberRecord> remembered) {
-        if (registry == null) {
+        if (registry == null || listsHolders()) {
             return remembered;
         }
         List<InetSocketAddress> running = lookUp();
@@ -151,12 +154,25 @@ public final class SeedResolver implements AutoCloseable {
 
     /** Returns whether this node may look for members at an address at which none is present. */
     boolean mayContact(InetSocketAddress address) {
-        return registry == null || found.addresses().contains(address);
+        return registry == null || listsHolders() || found.addresses().contains(address);
     }
 
     /** Returns whether no seed nodes are configured. */
     public boolean isEmpty() {
+        if (registry != null && registry.listsHolders()) {
+            return registry.addresses().isEmpty();
+        }
         return seeds.isEmpty();
+    }
+
+    /** Returns whether the seed nodes are the holders of a named database. */
+    public boolean listsHolders() {
+        return registry != null && registry.listsHolders();
+    }
+
+    /** Returns the warnings of the registry. */
+    List<String> warnings() {
+        return registry == null ? List.of() : registry.warnings();
     }
 
     @Override

@@ -4,9 +4,12 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.discovery.consul.ConsulBridge;
 import dev.corrosion.discovery.foreign.ForeignMirror;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
+import dev.corrosion.spring.internal.Databases;
 import java.net.URI;
 import java.time.Clock;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -28,7 +31,10 @@ public final class ConsulBridgeAutoConfiguration {
     @ConditionalOnMissingBean
     @ConditionalOnProperty("corrosion.discovery.consul.bridge.url")
     ConsulBridge corrosionConsulBridge(
-            Corrosion corrosion, ConsulBridgeProperties properties, Environment environment) {
+            Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> databases,
+            ConsulBridgeProperties properties,
+            Environment environment) {
         ConsulBridgeProperties.Bridge bridge = properties.bridge();
         URI url = bridge.url();
         if (url == null
@@ -45,6 +51,6 @@ public final class ConsulBridgeAutoConfiguration {
                         bridge.timeout(),
                         bridge.exclude(),
                         environment.getProperty("corrosion.discovery.namespace", "default")),
-                new ForeignMirror(corrosion, "consul", Clock.systemUTC()));
+                new ForeignMirror(Databases.global(corrosion, databases), "consul", Clock.systemUTC()));
     }
 }

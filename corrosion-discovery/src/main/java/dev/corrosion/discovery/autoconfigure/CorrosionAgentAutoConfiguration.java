@@ -5,7 +5,10 @@ import dev.corrosion.discovery.consul.ConsulAgentApi;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.http.ApiExtension;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
+import dev.corrosion.spring.internal.Databases;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -27,18 +30,23 @@ public final class CorrosionAgentAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    ForeignRegistry corrosionForeignRegistry(Corrosion corrosion) {
-        return new ForeignRegistry(corrosion);
+    ForeignRegistry corrosionForeignRegistry(Corrosion corrosion, ObjectProvider<CorrosionDatabases> databases) {
+        return new ForeignRegistry(Databases.global(corrosion, databases));
     }
 
     @Bean
     @ConditionalOnMissingBean
     ConsulAgentApi corrosionConsulAgentApi(
             Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> databases,
             ForeignRegistry registry,
             CorrosionDiscoveryProperties properties,
             LiveCatalog catalog) {
         return new ConsulAgentApi(
-                corrosion, registry, properties.namespace(), properties.agent().datacenter(), catalog);
+                Databases.global(corrosion, databases),
+                registry,
+                properties.namespace(),
+                properties.agent().datacenter(),
+                catalog);
     }
 }

@@ -5,9 +5,12 @@ import dev.corrosion.DurationRange;
 import dev.corrosion.discovery.AbsentNodeReaper;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.SteadyClock;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
+import dev.corrosion.spring.internal.Databases;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -27,11 +30,15 @@ public final class CorrosionCatalogAutoConfiguration {
 
     @Bean(destroyMethod = "close")
     @ConditionalOnLocalNode
-    AbsentNodeReaper corrosionAbsentNodeReaper(Corrosion corrosion, CorrosionDiscoveryProperties properties) {
+    AbsentNodeReaper corrosionAbsentNodeReaper(
+            Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> databases,
+            CorrosionDiscoveryProperties properties) {
         DurationRange.TIMEOUT.problem(properties.reapAfter()).ifPresent(why -> {
             throw new InvalidConfigurationPropertyValueException(
                     "corrosion.discovery.reap-after", properties.reapAfter(), "It " + why + ".");
         });
-        return new AbsentNodeReaper(corrosion, properties.reapAfter(), SteadyClock.start());
+        return new AbsentNodeReaper(
+                Databases.global(corrosion, databases), properties.reapAfter(), SteadyClock.start());
     }
 }

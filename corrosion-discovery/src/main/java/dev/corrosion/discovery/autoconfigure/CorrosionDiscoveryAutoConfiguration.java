@@ -4,7 +4,9 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.DiscoveryEventPublisher;
 import dev.corrosion.discovery.internal.LiveCatalog;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.LiveStreams;
+import dev.corrosion.spring.internal.Databases;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -33,10 +35,12 @@ public final class CorrosionDiscoveryAutoConfiguration {
     @ConditionalOnMissingBean
     CorrosionDiscovery corrosionDiscovery(
             Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> databases,
             LiveStreams liveStreams,
             CorrosionDiscoveryProperties properties,
             LiveCatalog catalog) {
-        return new CorrosionDiscovery(corrosion, liveStreams, properties.options(), catalog);
+        return new CorrosionDiscovery(
+                Databases.global(corrosion, databases), liveStreams, properties.options(), catalog);
     }
 
     @Bean

@@ -17,6 +17,8 @@ import dev.corrosion.discovery.registration.Machine;
 import dev.corrosion.discovery.registration.Network;
 import dev.corrosion.discovery.registration.RegistrationCallbacks;
 import dev.corrosion.discovery.registration.RegistrationRules;
+import dev.corrosion.spring.CorrosionDatabases;
+import dev.corrosion.spring.internal.Databases;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -70,13 +72,15 @@ public final class CorrosionRegistrationAutoConfiguration {
     @ConditionalOnMissingBean
     CorrosionServiceRegistry corrosionServiceRegistry(
             Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> databases,
             Machine machine,
             CorrosionRegistrationProperties properties,
             ApplicationContext context,
             ObjectProvider<WebServerDetails> web,
             InetUtils network,
             ObjectProvider<LiveCatalog> catalog) {
-        CorrosionServiceRegistry registry = registry(corrosion, machine, properties, context, web, network);
+        CorrosionServiceRegistry registry =
+                registry(Databases.global(corrosion, databases), machine, properties, context, web, network);
         catalog.ifAvailable(registry::readOwnWritesIn);
         return registry;
     }
@@ -121,6 +125,7 @@ public final class CorrosionRegistrationAutoConfiguration {
     @ConditionalOnMissingBean
     Machine corrosionMachine(
             Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> databases,
             CorrosionRegistrationProperties properties,
             Environment environment,
             ObjectProvider<WebServerDetails> web,
@@ -130,7 +135,12 @@ public final class CorrosionRegistrationAutoConfiguration {
                 .machine(
                         properties,
                         PreferredNetworks.of(properties, environment)
-                                .find(hostSearch(corrosion, properties, environment, web.getIfAvailable(), network)));
+                                .find(hostSearch(
+                                        Databases.global(corrosion, databases),
+                                        properties,
+                                        environment,
+                                        web.getIfAvailable(),
+                                        network)));
     }
 
     private static Function<List<Network>, String> hostSearch(

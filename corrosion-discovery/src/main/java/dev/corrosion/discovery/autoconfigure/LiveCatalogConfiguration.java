@@ -2,7 +2,10 @@ package dev.corrosion.discovery.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.internal.LiveCatalog;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
+import dev.corrosion.spring.internal.Databases;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
@@ -17,13 +20,17 @@ class LiveCatalogConfiguration {
     @ConditionalOnLocalNode
     @ConditionalOnClass(name = "dev.corrosion.http.ApiExtension")
     @ConditionalOnMissingBean
-    LiveCatalog corrosionCompleteCatalog(Corrosion corrosion) {
-        return LiveCatalog.complete(corrosion);
+    LiveCatalog corrosionCompleteCatalog(Corrosion corrosion, ObjectProvider<CorrosionDatabases> databases) {
+        return LiveCatalog.complete(Databases.global(corrosion, databases));
     }
 
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
-    LiveCatalog corrosionCatalogOfNamespace(Corrosion corrosion, CorrosionDiscoveryProperties properties) {
-        return LiveCatalog.ofNamespace(corrosion, properties.options().namespace());
+    LiveCatalog corrosionCatalogOfNamespace(
+            Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> databases,
+            CorrosionDiscoveryProperties properties) {
+        return LiveCatalog.ofNamespace(
+                Databases.global(corrosion, databases), properties.options().namespace());
     }
 }

@@ -4,6 +4,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.autoconfigure.CorrosionDiscoveryAutoConfiguration;
 import dev.corrosion.discovery.autoconfigure.CorrosionDiscoveryProperties;
+import dev.corrosion.spring.CorrosionDatabases;
+import dev.corrosion.spring.internal.Databases;
 import dev.corrosion.spring.internal.PortCondition;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
@@ -39,11 +41,12 @@ public final class CorrosionDnsAutoConfiguration {
     @ConditionalOnBean(CorrosionDiscovery.class)
     DnsServerLifecycle corrosionDnsServer(
             Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> databases,
             CorrosionDiscovery discovery,
             CorrosionDnsProperties properties,
             CorrosionDiscoveryProperties discoveryProperties) {
         return new DnsServerLifecycle(
-                corrosion,
+                Databases.global(corrosion, databases),
                 discovery,
                 DnsOptions.of(properties, discoveryProperties.agent().datacenter()));
     }

@@ -6,12 +6,17 @@ import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiMount;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.SchemaReloader;
 import dev.corrosion.spring.autoconfigure.BundlePasswords;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
+import dev.corrosion.spring.internal.Databases;
 import dev.corrosion.spring.internal.PortCondition;
 import dev.corrosion.spring.internal.ServerBundle;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -63,22 +68,33 @@ public final class CorrosionHttpAutoConfiguration {
     @Bean
     @ConditionalOnBean(SchemaReloader.class)
     ApiExtension corrosionSchemaEndpoint(SchemaReloader reloader) {
-        return new SchemaEndpoint(reloader);
+        return new SchemaEndpoint(reloader::reload);
     }
 
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     HttpApi corrosionHttpApi(
             Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> provider,
+            ObjectProvider<SchemaReloader> reloaders,
             CorrosionHttpProperties properties,
             ObjectProvider<ApiExtension> extensions,
             ObjectProvider<ApiMount> mounts) {
         HttpApiOptions options = properties.apiOptions();
+        CorrosionDatabases databases = Databases.of(corrosion, provider);
+        Map<String, HttpApi> named = new HashMap<>();
+        databases.named().forEach((name, database) -> {
+            List<ApiExtension> reload = reloaders.stream()
+                    .<ApiExtension>map(reloader -> new SchemaEndpoint(() -> reloader.reload(name)))
+                    .toList();
+            named.put(name, new HttpApi(database, options, reload));
+        });
         return new HttpApi(
-                corrosion,
+                databases.global(),
                 options,
                 extensions.orderedStream().toList(),
-                mounts.orderedStream().toList());
+                mounts.orderedStream().toList(),
+                named);
     }
 
     @Bean

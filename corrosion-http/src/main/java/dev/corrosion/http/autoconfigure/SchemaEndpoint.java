@@ -5,10 +5,10 @@ import dev.corrosion.SchemaPlan;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
-import dev.corrosion.spring.SchemaReloader;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.springframework.boot.json.JsonWriter;
 
 /** {@code PUT /v1/schema/reload}: applies the schema files again. */
@@ -17,9 +17,9 @@ final class SchemaEndpoint implements ApiExtension {
     private static final String PATH = "/v1/schema/reload";
     private static final int OK = 200;
 
-    private final SchemaReloader reloader;
+    private final Supplier<SchemaPlan> reloader;
 
-    SchemaEndpoint(SchemaReloader reloader) {
+    SchemaEndpoint(Supplier<SchemaPlan> reloader) {
         this.reloader = reloader;
     }
 
@@ -46,7 +46,7 @@ final class SchemaEndpoint implements ApiExtension {
             Map<String, Object> response = new TreeMap<>();
             response.put(
                     "steps",
-                    reloader.reload().steps().stream()
+                    reloader.get().steps().stream()
                             .map(SchemaPlan.Step::description)
                             .toList());
             return ApiResponse.json(OK, JsonWriter.standard().writeToString(response));

@@ -4,6 +4,7 @@ import dev.corrosion.client.protocol.SessionCodec;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.ClientSession;
+import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
 import io.netty.buffer.ByteBuf;
@@ -24,6 +25,7 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,10 @@ final class SessionHandler extends SimpleChannelInboundHandler<ByteBuf> implemen
 
     private static final String SWITCHING =
             "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: " + SessionCodec.PROTOCOL + "\r\n\r\n";
+
+    /** Path of a session with the global database or a named one. */
+    private static final Pattern SESSION =
+            Pattern.compile(SessionCodec.PATH + "|" + DatabaseNames.path("[a-z0-9_-]+", SessionCodec.PATH));
 
     private static final Logger log = LoggerFactory.getLogger(SessionHandler.class);
 
@@ -88,7 +94,7 @@ final class SessionHandler extends SimpleChannelInboundHandler<ByteBuf> implemen
     /** Returns whether a request asks for a session. */
     static boolean isRequested(HttpRequest request) {
         return SessionCodec.PROTOCOL.equalsIgnoreCase(request.headers().get(HttpHeaderNames.UPGRADE))
-                && request.uri().equals(SessionCodec.PATH);
+                && SESSION.matcher(request.uri()).matches();
     }
 
     /** Asks the client to disconnect when its transactions are complete. */

@@ -2,9 +2,11 @@ package dev.corrosion.postgres.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.postgres.server.TlsUpgrade;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.autoconfigure.BundlePasswords;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
+import dev.corrosion.spring.internal.Databases;
 import dev.corrosion.spring.internal.PortCondition;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
@@ -42,6 +44,7 @@ public final class CorrosionPostgresAutoConfiguration {
     @ConditionalOnMissingBean
     PostgresServerLifecycle corrosionPostgresServer(
             Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> databases,
             CorrosionPostgresProperties properties,
             ObjectProvider<SslBundles> bundles,
             Environment environment) {
@@ -52,6 +55,7 @@ public final class CorrosionPostgresAutoConfiguration {
             boolean need = properties.ssl().clientAuth() == CorrosionPostgresProperties.ClientAuth.NEED;
             tls = new BundleTls(bundles.getIfAvailable(), bundle, need);
         }
-        return new PostgresServerLifecycle(corrosion, properties.options(tls, TokenProperties.bind(environment)));
+        return new PostgresServerLifecycle(
+                Databases.of(corrosion, databases), properties.options(tls, TokenProperties.bind(environment)));
     }
 }

@@ -1,9 +1,9 @@
 package dev.corrosion.postgres.autoconfigure;
 
-import dev.corrosion.Corrosion;
 import dev.corrosion.Internal;
 import dev.corrosion.postgres.server.PostgresOptions;
 import dev.corrosion.postgres.server.PostgresServer;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.internal.ServerLifecycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,18 +15,18 @@ public final class PostgresServerLifecycle extends ServerLifecycle implements Sm
 
     private static final Logger log = LoggerFactory.getLogger(PostgresServerLifecycle.class);
 
-    private final Corrosion corrosion;
+    private final CorrosionDatabases databases;
     private final PostgresOptions options;
 
-    PostgresServerLifecycle(Corrosion corrosion, PostgresOptions options) {
+    PostgresServerLifecycle(CorrosionDatabases databases, PostgresOptions options) {
         super("the server for PostgreSQL clients");
-        this.corrosion = corrosion;
+        this.databases = databases;
         this.options = options;
     }
 
     @Override
     protected Running startServer() {
-        PostgresServer server = PostgresServer.start(corrosion, options);
+        PostgresServer server = PostgresServer.start(databases.global(), databases.named(), options);
         int port = server.address().getPort();
         log.info("Corrosion accepts PostgreSQL clients at {}:{}", options.host(), port);
         if (options.tls() == null && !server.address().getAddress().isLoopbackAddress()) {

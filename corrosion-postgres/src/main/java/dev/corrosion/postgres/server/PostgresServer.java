@@ -11,6 +11,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -32,20 +34,26 @@ public final class PostgresServer implements AutoCloseable {
 
     private final PostgresOptions options;
     private final ServerSocket socket;
-    private final Backend backend;
+    private final Backends backends;
     private final Sessions sessions;
     private final Thread acceptor = new Thread(this::accept, "corrosion-postgres");
     private @Nullable ScramUsers<Token> users;
 
-    private PostgresServer(Corrosion corrosion, PostgresOptions options, ServerSocket socket) {
+    private PostgresServer(
+            Corrosion global, Map<String, Corrosion> named, PostgresOptions options, ServerSocket socket) {
         this.options = options;
         this.socket = socket;
+        Map<String, Backend> others = new HashMap<>();
+        named.forEach((name, corrosion) -> others.put(name, backend(corrosion, options)));
+        this.backends = new Backends(backend(global, options), others);
+        this.sessions = new Sessions(options.limits().connections());
+    }
+
+    private static Backend backend(Corrosion corrosion, PostgresOptions options) {
         DataSource database = corrosion.dataSource(DataSourceOptions.defaults()
                 .withIdleTimeout(options.limits().idleTimeout())
                 .withUrgentIdleTimeout(options.limits().idleTimeout().dividedBy(URGENT_DIVISOR)));
-        this.backend =
-                new Backend(corrosion, database, new Catalog(database), new Translators(database), options.limits());
-        this.sessions = new Sessions(options.limits().connections());
+        return new Backend(corrosion, database, new Catalog(database), new Translators(database), options.limits());
     }
 
     /**
@@ -54,8 +62,13 @@ public final class PostgresServer implements AutoCloseable {
      * @throws CorrosionException if the address cannot be bound, or would be open to other machines without access control
      */
     public static PostgresServer start(Corrosion corrosion, PostgresOptions options) {
+        return start(corrosion, Map.of(), options);
+    }
+
+    /** Starts a server whose clients select the global database or a named one by the name of their database. */
+    public static PostgresServer start(Corrosion global, Map<String, Corrosion> named, PostgresOptions options) {
         ServerSocket socket = bind(options);
-        PostgresServer server = new PostgresServer(corrosion, options, socket);
+        PostgresServer server = new PostgresServer(global, named, options, socket);
         server.acceptor.setDaemon(true);
         server.acceptor.start();
         return server;
@@ -113,7 +126,7 @@ public final class PostgresServer implements AutoCloseable {
             connection.setKeepAlive(true);
             if (sessions.hasRoom()) {
                 Wire wire = new Wire(connection, Startup.MAX_BYTES);
-                new Session(sessions.nextId(), wire, new Startup(options, this::users, wire), backend, sessions)
+                new Session(sessions.nextId(), wire, new Startup(options, this::users, wire), backends, sessions)
                         .start();
                 started = true;
             }
@@ -140,6 +153,6 @@ public final class PostgresServer implements AutoCloseable {
     public void close() {
         Translated.closeQuietly(socket);
         sessions.close();
-        backend.catalog().close();
+        backends.close();
     }
 }

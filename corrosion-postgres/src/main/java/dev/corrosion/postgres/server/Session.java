@@ -31,7 +31,7 @@ final class Session implements Runnable {
     private final int secret = new SecureRandom().nextInt();
     private final Wire wire;
     private final Startup startup;
-    private final Backend backend;
+    private final Backends backends;
     private final Sessions sessions;
     private final Running running = new Running();
     private final Thread thread;
@@ -40,18 +40,18 @@ final class Session implements Runnable {
     /** Whether the client waits for a ReadyForQuery that was only written to the buffer. */
     private boolean unsent;
 
-    Session(int id, Wire wire, Startup startup, Backend backend, Sessions sessions) {
+    Session(int id, Wire wire, Startup startup, Backends backends, Sessions sessions) {
         this.id = id;
         this.wire = wire;
         this.startup = startup;
-        this.backend = backend;
+        this.backends = backends;
         this.sessions = sessions;
         this.thread = new Thread(this, "corrosion-postgres-" + id);
         thread.setDaemon(true);
     }
 
     void start() {
-        wire.closeAfter(backend.limits().startupTimeout());
+        wire.closeAfter(backends.global().limits().startupTimeout());
         sessions.add(this);
         boolean started = false;
         try {
@@ -93,6 +93,9 @@ final class Session implements Runnable {
             sessions.cancel(request.processId(), request.secret());
             return;
         }
+        String user = parameters.getOrDefault("user", "");
+        String database = parameters.getOrDefault("database", user);
+        Backend backend = backends.select(database);
         if (backend.corrosion().unavailable().isPresent()) {
             // Before authentication, where pg_isready and drivers with several hosts expect it.
             throw new FatalException(
@@ -106,20 +109,20 @@ final class Session implements Runnable {
                             + " (corrosion.postgres.limits.max-connections)");
         }
         try {
-            String user = parameters.getOrDefault("user", "");
+
             Token token = startup.authenticate(user);
-            String database = parameters.getOrDefault("database", user);
+            backends.requireKnown(database);
             Catalog.SessionInfo info = new Catalog.SessionInfo(user, database, id);
             wire.in().setMaxLength(backend.limits().messageBytes());
             wire.keepOpen();
             ReadAccess reads = new ReadAccess(backend.corrosion(), backend.database());
-            serve(new Client(info, token == null ? Caller.TRUSTED : token.caller(), reads, parameters));
+            serve(backend, new Client(info, token == null ? Caller.TRUSTED : token.caller(), reads, parameters));
         } finally {
             sessions.leave();
         }
     }
 
-    private void serve(Client client) throws IOException {
+    private void serve(Backend backend, Client client) throws IOException {
         SessionObjects objects = new SessionObjects(backend.limits());
         Settings settings = new Settings(client, backend.limits().statementTimeout());
         SettingsReport report = new SettingsReport(settings);

@@ -4,7 +4,6 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.spring.autoconfigure.CorrosionAgentClientAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionConnectionDetails;
-import dev.corrosion.spring.autoconfigure.CorrosionOpener;
 import dev.corrosion.test.TestCluster;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
@@ -46,18 +45,18 @@ public final class CorrosionTestAutoConfiguration {
 
     @Bean
     @Primary
-    CorrosionOpener corrosionTestOpener(TestCluster cluster) {
-        return cluster::openApplication;
+    TestOpener corrosionTestOpener(TestCluster cluster, Environment environment) {
+        return new TestOpener(cluster, environment.getProperty("corrosion.database.name", ""));
     }
 
     /** Adapts the options after all customizers, including options defined as a bean by the application. */
     @Bean
-    static BeanPostProcessor corrosionTestOptions(ObjectProvider<TestCluster> cluster) {
+    static BeanPostProcessor corrosionTestOptions(ObjectProvider<TestOpener> opener) {
         return new BeanPostProcessor() {
             @Override
             public Object postProcessAfterInitialization(Object bean, String name) {
                 return bean instanceof CorrosionOptions options
-                        ? cluster.getObject().applicationOptions(options)
+                        ? opener.getObject().applicationOptions(options)
                         : bean;
             }
         };

@@ -3,6 +3,7 @@ package dev.corrosion.spring.actuate;
 import dev.corrosion.Corrosion;
 import dev.corrosion.NodeMetric;
 import dev.corrosion.Timing;
+import dev.corrosion.internal.DatabaseNames;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -36,13 +37,20 @@ public final class CorrosionMetrics implements MeterBinder {
         Duration.ofMinutes(5)
     };
 
-    private final Corrosion corrosion;
+    private final Corrosion global;
+    private final Map<String, Corrosion> named;
 
     /** Strong references, because meters hold their source only weakly. */
     private final List<RecentMetrics> bound = new CopyOnWriteArrayList<>();
 
     public CorrosionMetrics(Corrosion corrosion) {
-        this.corrosion = corrosion;
+        this(corrosion, Map.of());
+    }
+
+    /** Creates the meters of several databases. Unless there are no named ones, each meter has the tag {@code database}. */
+    public CorrosionMetrics(Corrosion global, Map<String, Corrosion> named) {
+        this.global = global;
+        this.named = Map.copyOf(named);
     }
 
     /**
@@ -51,13 +59,19 @@ public final class CorrosionMetrics implements MeterBinder {
      */
     @Override
     public void bindTo(MeterRegistry registry) {
+        // Prometheus needs the same tags on all meters of one name.
+        bind(global, named.isEmpty() ? Tags.empty() : Tags.of("database", DatabaseNames.GLOBAL), registry);
+        named.forEach((name, corrosion) -> bind(corrosion, Tags.of("database", name), registry));
+    }
+
+    private void bind(Corrosion corrosion, Tags database, MeterRegistry registry) {
         RecentMetrics recent = new RecentMetrics(
                 () -> corrosion.operations().metrics(), registry.config().clock());
         bound.add(recent);
-        corrosion.operations().metrics().forEach(metric -> register(metric, recent, registry));
+        corrosion.operations().metrics().forEach(metric -> register(metric, database, recent, registry));
         Map<Timing, Timer> timers = new EnumMap<>(Timing.class);
         for (Timing timing : Timing.values()) {
-            timers.put(timing, timer(timing, registry));
+            timers.put(timing, timer(timing, database, registry));
         }
         corrosion.operations().observe((what, nanos) -> {
             Timer timer = timers.get(what);
@@ -67,17 +81,19 @@ public final class CorrosionMetrics implements MeterBinder {
         });
     }
 
-    private static void register(NodeMetric metric, RecentMetrics recent, MeterRegistry registry) {
+    private static void register(NodeMetric metric, Tags database, RecentMetrics recent, MeterRegistry registry) {
         String id = metric.id();
         if (metric.kind() == NodeMetric.Kind.COUNTER) {
             FunctionCounter.builder(metric.name(), recent, values -> values.counter(id))
                     .tags(tags(metric.tags()))
+                    .tags(database)
                     .description(metric.description())
                     .baseUnit(unit(metric))
                     .register(registry);
         } else {
             Gauge.builder(metric.name(), recent, values -> values.gauge(id))
                     .tags(tags(metric.tags()))
+                    .tags(database)
                     .description(metric.description())
                     .baseUnit(unit(metric))
                     .strongReference(true)
@@ -89,9 +105,10 @@ public final class CorrosionMetrics implements MeterBinder {
         return metric.unit().isEmpty() ? null : metric.unit();
     }
 
-    private static Timer timer(Timing timing, MeterRegistry registry) {
+    private static Timer timer(Timing timing, Tags database, MeterRegistry registry) {
         return Timer.builder(timing.meter())
                 .tags(tags(timing.tags()))
+                .tags(database)
                 .description(timing.description())
                 .serviceLevelObjectives(BUCKETS)
                 .register(registry);

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -30,7 +31,7 @@ import org.springframework.core.io.support.ResourcePatternResolver;
 @ConditionalOnBooleanProperty(name = "corrosion.enabled", matchIfMissing = true)
 @ConditionalOnMissingBean(name = "corrosionTestOpener") // a cluster in memory takes the place of the agent
 @Conditional(CorrosionAgentClientAutoConfiguration.UsesAgent.class)
-@EnableConfigurationProperties({CorrosionProperties.class, AgentProperties.class})
+@EnableConfigurationProperties({CorrosionProperties.class, AgentProperties.class, DatabaseProperties.class})
 public final class CorrosionAgentClientAutoConfiguration {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionAgentClientAutoConfiguration.class);
@@ -64,6 +65,34 @@ public final class CorrosionAgentClientAutoConfiguration {
                 agent,
                 environment.getProperty("spring.application.name", "application"),
                 () -> bundles.getIfAvailable()));
+    }
+
+    /** A second session with the agent, which must hold the database. */
+    @Bean(destroyMethod = "close")
+    @Conditional(OnNamedDatabaseCondition.class)
+    @ConditionalOnMissingBean
+    NamedDatabases corrosionNamedDatabases(
+            @Qualifier("corrosion") Corrosion global,
+            AgentProperties agent,
+            DatabaseProperties database,
+            Environment environment,
+            ObjectProvider<SslBundles> bundles) {
+        new PropertyCheck("corrosion.database.")
+                .require(
+                        database.held().isEmpty(),
+                        "held",
+                        database.held(),
+                        "needs a node, but this application uses an agent: set it there");
+        String name = database.all().get(0).name();
+        NamedDatabases databases = new NamedDatabases(global);
+        databases.add(
+                name,
+                CorrosionClient.connect(options(
+                                agent,
+                                environment.getProperty("spring.application.name", "application"),
+                                () -> bundles.getIfAvailable())
+                        .withDatabase(name)));
+        return databases;
     }
 
     /** @throws CorrosionException if a property is invalid */

@@ -1,8 +1,10 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.spring.CorrosionConversions;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.CorrosionJson;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
@@ -10,11 +12,14 @@ import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.spring.SchemaReloader;
 import dev.corrosion.spring.backup.BackupProperties;
 import dev.corrosion.spring.backup.BackupSchedule;
+import dev.corrosion.spring.internal.Databases;
 import dev.corrosion.spring.observation.StatementObservations;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Clock;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -28,8 +33,10 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.ImportRuntimeHints;
+import org.springframework.context.annotation.Primary;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.support.ResourcePatternResolver;
 import tools.jackson.databind.json.JsonMapper;
@@ -43,7 +50,7 @@ import tools.jackson.databind.json.JsonMapper;
         afterName = "org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration")
 @ConditionalOnBooleanProperty(name = "corrosion.enabled", matchIfMissing = true)
 @ImportRuntimeHints(CorrosionRuntimeHints.class)
-@EnableConfigurationProperties({CorrosionProperties.class, BackupProperties.class})
+@EnableConfigurationProperties({CorrosionProperties.class, BackupProperties.class, DatabaseProperties.class})
 public final class CorrosionAutoConfiguration {
 
     /**
@@ -135,18 +142,24 @@ public final class CorrosionAutoConfiguration {
             ResourcePatternResolver resources,
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<CorrosionSchema> contributedSchema,
-            ObjectProvider<CorrosionOptionsCustomizer> customizers) {
+            ObjectProvider<CorrosionOptionsCustomizer> customizers,
+            DatabaseProperties database,
+            ObjectProvider<NamedDatabases> named) {
+        Supplier<CorrosionOptions> application = () -> options(
+                properties,
+                connection,
+                environment,
+                resources,
+                bundles,
+                contributedSchema,
+                customizers,
+                CorrosionOptions.Builder::build);
+        DatabaseLayout layout = new DatabaseLayout(database, properties.schema(), resources);
+        NamedDatabases databases = named.getIfAvailable(() -> new NamedDatabases(corrosion));
         return new SchemaReloader(
-                corrosion,
-                () -> options(
-                        properties,
-                        connection,
-                        environment,
-                        resources,
-                        bundles,
-                        contributedSchema,
-                        customizers,
-                        CorrosionOptions.Builder::build));
+                databases.databases().global(),
+                () -> layout.global(application.get()),
+                databases.reloaders(layout, application));
     }
 
     @Bean
@@ -161,11 +174,53 @@ public final class CorrosionAutoConfiguration {
     RestartableCorrosion corrosion(
             CorrosionOptions options,
             CorrosionProperties properties,
+            DatabaseProperties database,
             CorrosionOpener opener,
             ConfigurableApplicationContext context) {
         TestIsolation.of(context.getEnvironment()).ifPresent(test -> test.opens(options.database()));
-        NodeOpener node = new NodeOpener(options, properties.schema().dryRun(), opener);
+        DatabaseLayout layout = new DatabaseLayout(database, properties.schema(), context);
+        CorrosionOptions global = layout.global(options);
+        String own = database.own();
+        boolean dryRun = properties.schema().dryRun();
+        NodeOpener node = new NodeOpener(
+                dryRun && own != null ? layout.named(options, own).build() : global, dryRun, opener);
         return new RestartableCorrosion(node::open, context::isClosed);
+    }
+
+    @Bean(destroyMethod = "close")
+    @Conditional(OnNamedDatabaseCondition.class)
+    @ConditionalOnMissingBean
+    NamedDatabases corrosionNamedDatabases(
+            CorrosionProperties properties,
+            ObjectProvider<CorrosionOptions> options,
+            ObjectProvider<CorrosionOpener> opener,
+            ObjectProvider<SslBundles> bundles,
+            ConfigurableApplicationContext context) {
+        if (!context.containsBean("corrosion")
+                || !(context.getBean("corrosion") instanceof RestartableCorrosion global)) {
+            throw new CorrosionException(
+                    "corrosion.database.name and corrosion.database.held cannot be used with a Corrosion bean"
+                            + " of the application: remove the bean, and change the options with a CorrosionOptionsCustomizer");
+        }
+        context.getBeanFactory().registerDependentBean("corrosion", "corrosionNamedDatabases");
+        return NamedDatabases.open(
+                global, options.getObject(), properties, opener.getObject(), bundles.getIfAvailable(), context);
+    }
+
+    @Bean
+    @Conditional(OnNamedDatabaseCondition.class)
+    @ConditionalOnMissingBean
+    CorrosionDatabases corrosionDatabases(NamedDatabases named) {
+        return named.databases();
+    }
+
+    /** The database of the application, on which template, DataSource and listeners are built. */
+    @Bean(destroyMethod = "")
+    @Primary
+    @Conditional(OnNamedDatabaseCondition.Own.class)
+    @ConditionalOnMissingBean(name = "corrosionDatabase")
+    Corrosion corrosionDatabase(CorrosionDatabases databases, DatabaseProperties properties) {
+        return Objects.requireNonNull(databases.named().get(properties.own()));
     }
 
     @Bean
@@ -198,8 +253,10 @@ public final class CorrosionAutoConfiguration {
             Corrosion corrosion,
             ObjectProvider<CorrosionOptions> options,
             CorrosionConnectionDetails connection,
-            CorrosionProperties properties) {
-        return new ReadinessGate(corrosion, bootstrap(options, connection), properties.readiness());
+            CorrosionProperties properties,
+            ObjectProvider<CorrosionDatabases> databases) {
+        return new ReadinessGate(
+                Databases.global(corrosion, databases), bootstrap(options, connection), properties.readiness());
     }
 
     static List<String> bootstrap(ObjectProvider<CorrosionOptions> options, CorrosionConnectionDetails connection) {
@@ -214,9 +271,18 @@ public final class CorrosionAutoConfiguration {
             Corrosion corrosion,
             ObjectProvider<CorrosionOptions> options,
             CorrosionConnectionDetails connection,
-            BackupProperties properties) {
+            BackupProperties properties,
+            ObjectProvider<CorrosionDatabases> databases) {
         boolean hasSeeds = !bootstrap(options, connection).isEmpty();
-        return new BackupSchedule(corrosion, properties, hasSeeds, Clock.systemUTC());
+        return new BackupSchedule(Databases.global(corrosion, databases), properties, hasSeeds, Clock.systemUTC());
+    }
+
+    @Bean
+    @Conditional(OnNamedDatabaseCondition.class)
+    @ConditionalOnMissingBean
+    @ConditionalOnProperty("corrosion.backup.directory")
+    DatabaseBackups corrosionDatabaseBackups(CorrosionDatabases databases, BackupProperties properties) {
+        return new DatabaseBackups(databases, properties);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -1,8 +1,13 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.actuate.CorrosionEndpoint;
+import dev.corrosion.spring.actuate.DatabasesEndpoint;
 import dev.corrosion.spring.backup.BackupSchedule;
+import dev.corrosion.spring.internal.Databases;
+import java.util.HashMap;
+import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -14,13 +19,29 @@ import org.springframework.context.annotation.Bean;
 /** Auto-configuration of the actuator endpoint {@code corrosion}. */
 @AutoConfiguration(after = CorrosionAutoConfiguration.class)
 @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
-@ConditionalOnAvailableEndpoint(CorrosionEndpoint.class)
 @ConditionalOnBean(Corrosion.class)
 public final class CorrosionEndpointAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    CorrosionEndpoint corrosionEndpoint(Corrosion corrosion, ObjectProvider<BackupSchedule> backups) {
-        return new CorrosionEndpoint(corrosion, backups.getIfAvailable());
+    @ConditionalOnAvailableEndpoint(CorrosionEndpoint.class)
+    CorrosionEndpoint corrosionEndpoint(
+            Corrosion corrosion, ObjectProvider<CorrosionDatabases> databases, ObjectProvider<BackupSchedule> backups) {
+        return new CorrosionEndpoint(Databases.global(corrosion, databases), backups.getIfAvailable());
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    @ConditionalOnBean(CorrosionDatabases.class)
+    @ConditionalOnAvailableEndpoint(DatabasesEndpoint.class)
+    DatabasesEndpoint corrosionDatabasesEndpoint(
+            CorrosionDatabases databases, ObjectProvider<DatabaseBackups> backups) {
+        DatabaseBackups schedules = backups.getIfAvailable();
+        Map<String, CorrosionEndpoint> endpoints = new HashMap<>();
+        databases
+                .named()
+                .forEach((name, corrosion) -> endpoints.put(
+                        name, new CorrosionEndpoint(corrosion, schedules == null ? null : schedules.of(name))));
+        return new DatabasesEndpoint(endpoints);
     }
 }

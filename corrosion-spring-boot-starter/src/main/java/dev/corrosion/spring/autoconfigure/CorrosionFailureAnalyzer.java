@@ -17,7 +17,7 @@ import org.springframework.context.ApplicationContextException;
 /** Explains why the node failed to start and how to correct it. */
 final class CorrosionFailureAnalyzer implements FailureAnalyzer {
 
-    private static final List<String> NODE_BEANS = List.of("corrosion", "corrosionOptions");
+    private static final List<String> NODE_BEANS = List.of("corrosion", "corrosionOptions", "corrosionNamedDatabases");
 
     /** Maximum number of causes to examine. */
     private static final int MAX_CAUSES = 32;
@@ -43,6 +43,9 @@ final class CorrosionFailureAnalyzer implements FailureAnalyzer {
                 .filter(CorrosionException.class::isInstance)
                 .map(CorrosionException.class::cast)
                 .findFirst();
+        if (known.orElse(null) instanceof NamedDatabaseException named) {
+            return new FailureAnalysis(named.problem(), named.action(), named);
+        }
         String action = known.map(CorrosionFailureAnalyzer::actionByType).orElse(null);
         if (known.isPresent() && action != null) {
             return analysis(known.get(), action);

@@ -2,13 +2,18 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.actuate.AgentHealthIndicator;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
+import dev.corrosion.spring.internal.Databases;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.CompositeHealthContributor;
+import org.springframework.boot.health.contributor.HealthContributor;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
@@ -22,14 +27,27 @@ public final class CorrosionHealthAutoConfiguration {
     @Bean
     @ConditionalOnLocalNode
     @ConditionalOnMissingBean(name = {"corrosionHealthIndicator", "corrosionHealthContributor"})
-    CorrosionHealthIndicator corrosionHealthIndicator(Corrosion corrosion) {
-        return new CorrosionHealthIndicator(corrosion);
+    CorrosionHealthIndicator corrosionHealthIndicator(
+            Corrosion corrosion, ObjectProvider<CorrosionDatabases> databases) {
+        return new CorrosionHealthIndicator(Databases.global(corrosion, databases));
+    }
+
+    @Bean
+    @ConditionalOnBean(CorrosionDatabases.class)
+    @ConditionalOnMissingBean(name = "corrosionDatabasesHealthContributor")
+    HealthContributor corrosionDatabasesHealthContributor(CorrosionDatabases databases) {
+        return CompositeHealthContributor.fromMap(
+                databases.named(),
+                corrosion -> corrosion instanceof CorrosionClient client
+                        ? new AgentHealthIndicator(client)
+                        : new CorrosionHealthIndicator(corrosion));
     }
 
     @Bean("corrosionHealthIndicator")
     @ConditionalOnBean(CorrosionClient.class)
     @ConditionalOnMissingBean(name = {"corrosionHealthIndicator", "corrosionHealthContributor"})
-    AgentHealthIndicator corrosionAgentHealthIndicator(CorrosionClient client) {
-        return new AgentHealthIndicator(client);
+    AgentHealthIndicator corrosionAgentHealthIndicator(
+            CorrosionClient client, ObjectProvider<CorrosionDatabases> databases) {
+        return new AgentHealthIndicator((CorrosionClient) Databases.global(client, databases));
     }
 }

@@ -16,8 +16,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.core.env.Environment;
 
 /**
  * Auto-configuration of {@code @CorrosionListener} methods. Disabled by {@code corrosion.listener.enabled=false}. Each
@@ -34,10 +36,15 @@ public final class CorrosionListenerAutoConfiguration {
             CorrosionTemplate template,
             CorrosionProperties properties,
             ObjectProvider<CorrosionOptions> options,
-            ObjectProvider<CorrosionConnectionDetails> connection) {
+            ObjectProvider<CorrosionConnectionDetails> connection,
+            ObjectProvider<NamedDatabases> named,
+            Environment environment) {
         CorrosionProperties.Listener listener = properties.listener();
-        boolean hasSeeds = connection.stream().anyMatch(seeds -> !CorrosionAutoConfiguration.bootstrap(options, seeds)
-                .isEmpty());
+        String own = DatabaseProperties.of(Binder.get(environment)).own();
+        boolean hasSeeds = own != null
+                ? named.stream().anyMatch(databases -> databases.hasOtherHolders(own))
+                : connection.stream().anyMatch(seeds -> !CorrosionAutoConfiguration.bootstrap(options, seeds)
+                        .isEmpty());
         return new CorrosionListeners(
                 template,
                 listener.firstRetry(),

@@ -1,10 +1,13 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.actuate.CorrosionMetrics;
 import dev.corrosion.spring.actuate.ListenerMetrics;
+import dev.corrosion.spring.internal.Databases;
 import dev.corrosion.spring.listener.CorrosionListeners;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -20,8 +23,9 @@ public final class CorrosionMetricsAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    CorrosionMetrics corrosionMetrics(Corrosion corrosion) {
-        return new CorrosionMetrics(corrosion);
+    CorrosionMetrics corrosionMetrics(Corrosion corrosion, ObjectProvider<CorrosionDatabases> provider) {
+        CorrosionDatabases databases = Databases.of(corrosion, provider);
+        return new CorrosionMetrics(databases.global(), databases.named());
     }
 
     @Bean

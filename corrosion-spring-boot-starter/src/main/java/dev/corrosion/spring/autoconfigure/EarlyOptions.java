@@ -49,12 +49,18 @@ public final class EarlyOptions {
         if (bundle != null) {
             BundlePasswords.requireResolved(binder, bundle);
         }
-        return new OptionsFactory(properties, applicationName, connection, () -> bundles(binder, resources))
+        CorrosionOptions options = new OptionsFactory(
+                        properties, applicationName, connection, () -> bundles(binder, resources))
                 .options(
                         new SchemaFiles(new PathMatchingResourcePatternResolver(resources)),
                         Stream.of(schema),
-                        Stream.of(options -> options.allowDestructiveSchema(false)),
+                        Stream.of(builder -> builder.allowDestructiveSchema(false)),
                         CorrosionOptions.Builder::build);
+        return new DatabaseLayout(
+                        DatabaseProperties.of(binder),
+                        properties.schema(),
+                        new PathMatchingResourcePatternResolver(resources))
+                .global(options);
     }
 
     /**

@@ -56,6 +56,7 @@ final class RestartableCorrosion implements Corrosion, WriteSubmitter, SmartLife
 
     private final Supplier<Corrosion> opener;
     private final BooleanSupplier endsForGood;
+    private final Supplier<Optional<String>> pending;
     private final Sinks.Many<Optional<Corrosion>> nodes = Sinks.many().replay().latest();
     private final RestartableOperations operations =
             new RestartableOperations(() -> current().operations());
@@ -72,6 +73,12 @@ final class RestartableCorrosion implements Corrosion, WriteSubmitter, SmartLife
      * @param endsForGood returns whether a stop is followed by {@link #close}
      */
     RestartableCorrosion(Supplier<Corrosion> opener, BooleanSupplier endsForGood) {
+        this(opener, endsForGood, Optional::empty);
+    }
+
+    /** @param pending returns a reason for which the node is unavailable although it may not say so itself */
+    RestartableCorrosion(Supplier<Corrosion> opener, BooleanSupplier endsForGood, Supplier<Optional<String>> pending) {
+        this.pending = pending;
         this.opener = opener;
         this.endsForGood = endsForGood;
         start();
@@ -225,7 +232,7 @@ final class RestartableCorrosion implements Corrosion, WriteSubmitter, SmartLife
     @Override
     public Optional<String> unavailable() {
         Corrosion open = node;
-        return open == null ? Optional.empty() : open.unavailable();
+        return open == null ? Optional.empty() : pending.get().or(open::unavailable);
     }
 
     @Override

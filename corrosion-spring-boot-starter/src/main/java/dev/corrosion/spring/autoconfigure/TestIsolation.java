@@ -207,6 +207,10 @@ final class TestIsolation {
         values.put("corrosion.cluster.host", LOOPBACK);
         values.put("corrosion.cluster.advertised-host", LOOPBACK);
         values.put("corrosion.cluster.network", "");
+        values.put("corrosion.database.port", "0");
+        if (isUnresolved("corrosion.database.secret")) {
+            values.put("corrosion.database.secret", String.valueOf(directory.getFileName()));
+        }
         values.put("corrosion.backup.directory", directory.resolve("backups").toString());
         values.put("corrosion.discovery.consul.bridge.url", "false");
         if (isUnresolved(SECRET)) {

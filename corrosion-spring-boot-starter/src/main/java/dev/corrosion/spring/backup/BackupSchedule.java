@@ -100,7 +100,8 @@ public final class BackupSchedule implements SmartLifecycle {
         if (next == null || next.isAfter(now)) {
             return next == null || next.isAfter(now.plus(RETRY)) ? RETRY : Duration.between(now, next);
         }
-        if (hasSeeds && !corrosion.status().activity().sync().synced()) {
+        if (corrosion.unavailable().isPresent()
+                || (hasSeeds && !corrosion.status().activity().sync().synced())) {
             log.info("Postponed the scheduled backup until this node has received the data of a peer");
             return RETRY;
         }

@@ -1,0 +1,51 @@
+package dev.corrosion.internal;
+
+import java.util.Collection;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Names of databases, and where nodes and clients find a named one. */
+public final class DatabaseNames {
+
+    /** Name of the database that all nodes of a cluster hold. */
+    public static final String GLOBAL = "global";
+
+    /** Table of the global database that lists the holders of the named ones. */
+    public static final String HOLDERS = "named_database_holders";
+
+    /** Beginning of the paths of the HTTP API for a database, which is followed by its name. */
+    public static final String PATH = "/v1/databases/";
+
+    /** What a name must be, to complete a sentence. */
+    public static final String RULE =
+            "must begin with a letter from a to z, and have at most 40 such letters, digits, - and _";
+
+    private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_-]{0,39}");
+
+    private DatabaseNames() {}
+
+    /** Returns whether a name is valid. Names become parts of file names, URLs and tags. */
+    public static boolean isValid(String name) {
+        return NAME.matcher(name).matches();
+    }
+
+    /**
+     * Returns a path of the HTTP API for a database. The name is part of the path, so that a server that knows no names refuses
+     * it. It would ignore a header or a parameter.
+     *
+     * @param database null for the global one
+     * @param path path for the global database, which begins with {@code /v1/}
+     */
+    public static String path(@Nullable String database, String path) {
+        return database == null ? path : PATH + database + path.substring("/v1".length());
+    }
+
+    /** Returns the error for a client that wants a database which a node does not hold. */
+    public static String notHeld(String name, Collection<String> held) {
+        return "this node does not hold the database " + (isValid(name) ? name : "of that name") + ", only "
+                + Stream.concat(Stream.of(GLOBAL), held.stream().sorted()).collect(Collectors.joining(", "))
+                + ": use a node that holds it, or add it to corrosion.database.held of this one";
+    }
+}
