@@ -22,9 +22,9 @@ CREATE VIEW stock AS
         - COALESCE((SELECT SUM(s.quantity) FROM shipments s WHERE s.item = d.item), 0) AS on_hand
     FROM deliveries d GROUP BY d.item;
 
--- One row for each item, written by all stock nodes. After concurrent writes all nodes keep the same value. Conflicts are
--- resolved for each column separately.
+-- One row for each item, written by all stock nodes. After concurrent writes all nodes keep the latest count.
 CREATE TABLE counts (
+    -- @corrosion latest-write-wins
     item TEXT NOT NULL PRIMARY KEY,
     quantity INTEGER NOT NULL DEFAULT 0,
     counted_by TEXT NOT NULL DEFAULT ''

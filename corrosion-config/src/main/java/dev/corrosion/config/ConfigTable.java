@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 /** Replicated table {@code config}, which contains the configuration. */
 final class ConfigTable {
 
-    /** Schema of the table. NOT NULL columns need a default in replicated tables. */
+    /** Schema of the table. */
     static final CorrosionSchema SCHEMA = new CorrosionSchema("corrosion-config", """
             CREATE TABLE config (
+                -- @corrosion latest-write-wins
                 namespace TEXT NOT NULL DEFAULT 'default',
                 application TEXT NOT NULL DEFAULT 'application',
                 profile TEXT NOT NULL DEFAULT '',

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code config}: the table {@code config}, and the last change of each of its rows, the latest first. The database keeps when a row was
- * last written or deleted, by which node and how often, but not its earlier values.
+ * last written or deleted, and by which node, but not its earlier values.
  */
 final class ConfigList {
 
@@ -24,7 +24,7 @@ final class ConfigList {
 
     /** A row that exists has an odd causal length. Timestamps are milliseconds in text form. */
     private static final String HISTORY = String.format(Locale.ROOT, """
-            SELECT c.pk, max(CAST(c.ts AS INTEGER)) AS at, c.cl %% 2 = 0 AS deleted, max(c.col_version) AS writes,
+            SELECT c.pk, max(CAST(c.ts AS INTEGER)) AS at, c.cl %% 2 = 0 AS deleted,
                 coalesce((SELECT name FROM corrosion_members m WHERE replace(m.id, '-', '') = c.site_id), c.site_id) AS node
             FROM corrosion_changes c WHERE c."table" = 'config'
             GROUP BY c.pk ORDER BY at DESC LIMIT %d""", Page.SIZE);
@@ -80,7 +80,6 @@ final class ConfigList {
                 .with("row", row.getString("pk"))
                 .with("at", row.getLong("at"))
                 .with("deleted", row.getBoolean("deleted"))
-                .with("writes", row.getLong("writes"))
                 .with("node", row.getString("node"))
                 .map();
     }

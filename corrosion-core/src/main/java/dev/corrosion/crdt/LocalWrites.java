@@ -5,9 +5,12 @@ import dev.corrosion.sql.UnicodeText;
 import dev.corrosion.store.Database;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
 import org.sqlite.SQLiteConnection;
@@ -34,6 +37,7 @@ final class LocalWrites {
     private boolean active;
     private boolean merging;
     private Timestamp ts = Timestamp.of(NO_TIMESTAMP);
+    private long micros;
     private long lastTable = -1;
     private long version;
     private long seq;
@@ -48,12 +52,20 @@ final class LocalWrites {
         Function.create(connection, Triggers.RECORDING, function(f -> f.number(recording())), 0, 0);
         Function.create(connection, Triggers.RECORDING, function(f -> f.number(recording(f))), 3, 0);
         Function.create(connection, Triggers.VERSION, function(f -> f.number(version)), 0, perStatement);
+        Function.create(connection, Triggers.NOW, function(f -> f.number(micros)), 0, perStatement);
         Function.create(connection, Triggers.TS, function(f -> f.timestamp(ts)), 0, perStatement);
         Function.create(connection, Triggers.SEQ, function(f -> f.number(nextSeq(f.argument(0), f.argument(1)))), 2, 0);
     }
 
+    /** Begins a transaction whose timestamp is the time in milliseconds since 1970, in decimal. */
+    void begin(Instant now, long version) {
+        begin(Long.toString(now.toEpochMilli()), version);
+        this.micros = TimeUnit.SECONDS.toMicros(now.getEpochSecond()) + now.get(ChronoField.MICRO_OF_SECOND);
+    }
+
     /** @param version version that the transaction becomes if it records something */
     void begin(String ts, long version) {
+        this.micros = 0;
         limit(MAX_ROW_BYTES);
         this.active = true;
         this.ts = Timestamp.of(ts);

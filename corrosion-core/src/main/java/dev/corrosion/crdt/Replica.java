@@ -273,12 +273,9 @@ public final class Replica implements ConnectionSetup {
         local.begin(ts, versions.next());
     }
 
-    /**
-     * Begins a local transaction that is stamped with milliseconds since 1970, in decimal. Timestamps serve people and lag
-     * measurements; no decision depends on them (rule T1).
-     */
+    /** Starts recording at a time, which decides conflicts only in tables where the latest write wins (rules T1, W1). */
     public void begin(Instant now) throws SQLException {
-        begin(Long.toString(now.toEpochMilli()));
+        local.begin(now, versions.next());
     }
 
     /** Stops recording. The recorded changes become a version with the COMMIT. */

@@ -16,6 +16,7 @@ import java.util.Set;
  * @param columns all other columns in table order, without generated ones
  * @param columnIds numbers of these columns in the clock, in the same order; a number is never reused
  * @param untyped columns in which equal numbers may have different types
+ * @param required columns that are NOT NULL without a default, so that a row cannot be created without them
  * @param keyIsRowid whether the key can also be set under the name {@code rowid}
  */
 public record ReplicatedTable(
@@ -26,13 +27,16 @@ public record ReplicatedTable(
         List<String> columns,
         List<Integer> columnIds,
         Set<String> untyped,
-        boolean keyIsRowid) {
+        List<String> required,
+        boolean keyIsRowid,
+        TableOptions options) {
 
     public ReplicatedTable {
         key = List.copyOf(key);
         nullableKey = List.copyOf(nullableKey);
         columns = List.copyOf(columns);
         columnIds = List.copyOf(columnIds);
+        required = List.copyOf(required);
         untyped = Collections.unmodifiableSet(new LinkedHashSet<>(untyped));
     }
 

@@ -85,6 +85,12 @@ final class ReplicatedTables {
                 .orElseThrow(() -> new CorrosionException("there is no replicated table " + id));
     }
 
+    /** Returns whether a replicated table has required columns. */
+    boolean hasRequiredColumns(String table) {
+        ReplicatedTable known = current.get(table);
+        return known != null && !known.required().isEmpty();
+    }
+
     /** Returns all tables as the running transaction sees them. */
     Collection<ReplicatedTable> current() {
         return current.values();
@@ -108,6 +114,7 @@ final class ReplicatedTables {
         this.self = self;
         List<ReplicatedTable> tables = new ArrayList<>();
         Map<String, List<Column>> columns = TableReader.columnsByTable(connection, null);
+        Map<String, TableOptions> options = TableOptions.read(connection);
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("SELECT t.id, t.name, s.name FROM __corrosion_table t"
                         + " LEFT JOIN sqlite_schema s ON s.type = 'table' AND s.name = t.name ORDER BY t.id")) {
@@ -121,7 +128,8 @@ final class ReplicatedTables {
                             connection,
                             rows.getLong(1),
                             rows.getString(2),
-                            columns.getOrDefault(rows.getString(2), List.of())));
+                            columns.getOrDefault(rows.getString(2), List.of()),
+                            options));
                 }
             }
         }

@@ -38,8 +38,15 @@ public final class RowLookup implements AutoCloseable {
      * @param creation transaction that began this life; null if the records do not tell any more
      * @param writers transactions that have written its cells last
      * @param values values of the cells that have been written, by column
+     * @param firstColVersion column version with which the row is recorded anew: the time of its last write, if its column
+     *     versions are times (W4), and otherwise 1
      */
-    public record Found(long cl, @Nullable Origin creation, Set<Origin> writers, Map<String, @Nullable Object> values) {
+    public record Found(
+            long cl,
+            @Nullable Origin creation,
+            Set<Origin> writers,
+            Map<String, @Nullable Object> values,
+            long firstColVersion) {
 
         public boolean lives() {
             return cl % 2 == 1;
@@ -49,6 +56,7 @@ public final class RowLookup implements AutoCloseable {
     /** Collects the records of a row. */
     private static final class Life {
         long cl;
+        long colVersion;
 
         @Nullable Origin creation;
 
@@ -71,7 +79,12 @@ public final class RowLookup implements AutoCloseable {
             readValues(known.get(), key, written, life);
         }
         life = withParked(table, pk, life);
-        return new Found(life.cl, life.creation, life.writers, life.values);
+        return new Found(
+                life.cl,
+                life.creation,
+                life.writers,
+                life.values,
+                life.colVersion >= Stamp.MIN_TIME ? life.colVersion : 1);
     }
 
     /**
@@ -116,6 +129,7 @@ public final class RowLookup implements AutoCloseable {
             }
             life.cl = row.getLong(3);
             int cells = row.getInt(4);
+            life.colVersion = row.getLong(5);
             IntStream.range(0, cells).forEach(written::add);
             if (row.getBytes(1) != null) {
                 life.writers.add(origin(row));
@@ -125,12 +139,13 @@ public final class RowLookup implements AutoCloseable {
                 }
             }
         }
-        try (ResultSet row = query("SELECT " + ACTOR + ", version, col FROM " + clock.cells() + where, key)) {
+        try (ResultSet row = query("SELECT " + ACTOR + ", version, col, cv FROM " + clock.cells() + where, key)) {
             while (row.next()) {
                 if (row.getInt(3) == ClockTables.SENTINEL) {
                     life.creation = origin(row);
                 } else {
                     written.add(row.getInt(3));
+                    life.colVersion = Math.max(life.colVersion, row.getLong(4));
                     life.writers.add(origin(row));
                 }
             }
@@ -178,6 +193,7 @@ public final class RowLookup implements AutoCloseable {
                 } else {
                     life.writers.add(origin(row));
                     life.values.put(row.getString(4), SqlValues.read(row, 6));
+                    life.colVersion = Math.max(life.colVersion, row.getLong(5));
                     if (life != inTable && life.creation == null && row.getLong(5) == 1) {
                         life.creation = origin(row);
                     }

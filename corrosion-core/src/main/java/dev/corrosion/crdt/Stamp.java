@@ -7,7 +7,7 @@ import java.sql.SQLException;
 /**
  * Record of a cell or of the existence of a row, as stored in this database.
  *
- * @param colVersion number of writes; for a row, its causal length
+ * @param colVersion number of writes, or the time of the last one (W1); for a row, its causal length
  * @param actor number of the actor of the last write
  * @param version version of that actor
  * @param seq position in that version
@@ -17,6 +17,9 @@ record Stamp(long colVersion, long actor, long version, long seq, Timestamp ts) 
 
     /** Number of columns in the tables. */
     static final int COLUMNS = 5;
+
+    /** Column versions from this one on are times, since no cell is written that often. */
+    static final long MIN_TIME = 1_000_000_000_000L;
 
     static Stamp read(ResultSet rows, int column) throws SQLException {
         return new Stamp(

@@ -45,16 +45,18 @@ final class TableReader {
      * with them their records.
      */
     static ReplicatedTable read(Connection connection, long id, String table) throws SQLException {
-        return read(connection, id, table, columns(connection, table));
+        return read(connection, id, table, columns(connection, table), TableOptions.read(connection));
     }
 
-    /** Reads a table whose columns are already known. */
-    static ReplicatedTable read(Connection connection, long id, String table, List<Column> declared)
+    /** Reads a table whose columns and options are already known. */
+    static ReplicatedTable read(
+            Connection connection, long id, String table, List<Column> declared, Map<String, TableOptions> options)
             throws SQLException {
         TreeMap<Integer, String> key = new TreeMap<>();
         List<String> nullable = new ArrayList<>();
         List<String> columns = new ArrayList<>();
         Set<String> untyped = new HashSet<>();
+        List<String> required = new ArrayList<>();
         boolean rowid = false;
         for (Column column : declared) {
             if (MIXED.contains(column.affinity())) {
@@ -62,6 +64,10 @@ final class TableReader {
             }
             if (column.keyPlace() == 0) {
                 columns.add(column.name());
+                if (!column.nullable()
+                        && (column.defaultValue() == null || "NULL".equalsIgnoreCase(column.defaultValue()))) {
+                    required.add(column.name());
+                }
                 continue;
             }
             key.put(column.keyPlace(), column.name());
@@ -76,7 +82,16 @@ final class TableReader {
         }
         List<Integer> ids = numbers(connection, id, columns);
         return new ReplicatedTable(
-                id, table, List.copyOf(key.values()), nullable, columns, ids, untyped, rowid && key.size() == 1);
+                id,
+                table,
+                List.copyOf(key.values()),
+                nullable,
+                columns,
+                ids,
+                untyped,
+                required,
+                rowid && key.size() == 1,
+                options.getOrDefault(table, TableOptions.NONE));
     }
 
     /** Returns the affinities of the key columns, in order. */

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  *
  * <p>Every connection reads the whole schema when it opens, and each CREATE searches all of it. Therefore a table with
  * more than {@link #MAX_UPDATE_TRIGGERS} columns has a single update trigger, which names each column as few times as
- * possible.
+ * possible. A table in which the latest write wins is the exception: only a column's own trigger knows that it was set.
  */
 final class Triggers {
 
@@ -44,6 +44,9 @@ final class Triggers {
     /** SQL function that returns the timestamp of the running transaction. */
     static final String TS = InternalTables.PREFIX + "ts";
 
+    /** SQL function that returns the start of the running transaction, in microseconds since 1970. */
+    static final String NOW = InternalTables.PREFIX + "now";
+
     /** Number of columns up to which each has its own trigger. */
     static final int MAX_UPDATE_TRIGGERS = 32;
 
@@ -54,12 +57,14 @@ final class Triggers {
     private final ClockTables clock;
     private final long self;
     private final long birth;
+    private final boolean timed;
 
     private Triggers(ReplicatedTable table, long self, long birth) {
         this.table = table;
         this.clock = new ClockTables(table);
         this.self = self;
         this.birth = birth;
+        this.timed = table.options().latestWriteWins() && !table.columns().isEmpty();
     }
 
     /**
@@ -74,7 +79,7 @@ final class Triggers {
         List<String> texts = WrittenText.columns(table);
         triggers.add(all, "insert", "AFTER INSERT", recording(table, texts, WrittenText.ALL), triggers.onInsert());
         triggers.add(all, "delete", "AFTER DELETE", RECORDING + "()", triggers.onDelete());
-        boolean wide = table.columns().size() > MAX_UPDATE_TRIGGERS;
+        boolean wide = table.columns().size() > MAX_UPDATE_TRIGGERS && !triggers.timed;
         if (wide) {
             triggers.add(
                     all,
@@ -105,7 +110,8 @@ final class Triggers {
                     all,
                     "update_" + id,
                     "AFTER UPDATE OF " + quote(column),
-                    "(" + changed(column) + ") AND NOT (" + moved() + ") AND " + recording(table, List.of(column), id),
+                    (timed ? "" : "(" + changed(column) + ") AND ") + "NOT (" + moved() + ") AND "
+                            + recording(table, List.of(column), id),
                     onUpdate(i));
         }
     }
@@ -132,6 +138,9 @@ final class Triggers {
      * sentinel, and so does a new one that starts above 1.
      */
     private String onInsert() {
+        if (timed) {
+            return onTimedInsert();
+        }
         int cells = clock.width();
         int ahead = cells > 0 && birth > 1 ? 1 : 0;
         String first = seq(Math.max(cells, 1) + ahead) + (ahead == 0 ? "" : " + 1");
@@ -143,6 +152,33 @@ final class Triggers {
                 + " actor = excluded.actor, version = excluded.version, seq = " + again + ", ts = excluded.ts; ";
     }
 
+    /**
+     * W2, W3: an insert continues the life that its own transaction has ended, as in a REPLACE. It always has a sentinel, since
+     * its column versions do not tell it from an update.
+     */
+    private String onTimedInsert() {
+        int cells = clock.width();
+        String replaced = "cl % 2 = 0 AND cv IS NOT NULL AND actor = excluded.actor AND version = excluded.version";
+        return refuseUnfitKey()
+                + insertRow() + "VALUES (" + key("NEW") + ", " + birth + ", " + cells + ", "
+                + next("0") + ", " + self + ", " + VERSION + "(), " + seq(cells + 1)
+                + " + 1, " + TS + "()) ON CONFLICT DO UPDATE SET cl = iif(" + replaced
+                + ", cl - 1, " + nextLife() + "), n = excluded.n, cv = max(excluded.cv, iif(" + replaced
+                + ", cv + 1, 0))," + STAMP + "; " + firstSentinel();
+    }
+
+    /** Records the sentinel of a new row in its first life, which the row's stamp does not imply. */
+    private String firstSentinel() {
+        return insertCell() + "SELECT " + clock.keys("r.") + ", " + ClockTables.SENTINEL + ", r.cl, " + self
+                + ", r.version, r.seq - 1, r.ts FROM " + clock.rows() + " r WHERE " + clock.sameKey("r.", "NEW.")
+                + " AND r.cl = 1 AND r.n > 0 ON CONFLICT DO UPDATE SET cv = excluded.cv," + STAMP + "; ";
+    }
+
+    /** Returns the column version that follows another (W1). */
+    private String next(String previous) {
+        return timed ? "max(" + previous + " + 1, " + NOW + "())" : previous + " + 1";
+    }
+
     private String nextLife() {
         String next = "cl + 1 + (cl & 1)";
         return birth == 1 ? next : "max(" + next + ", excluded.cl)";
@@ -150,7 +186,10 @@ final class Triggers {
 
     /** L7: one record remains of a deleted row. It already exists, and updating it costs less than an upsert. */
     private String onDelete() {
-        return "UPDATE " + clock.rows() + " SET cl = cl + 1, n = 0, cv = NULL, actor = " + self + ", version = "
+        String highest = "max(coalesce(cv, 0), coalesce((SELECT max(c.cv) FROM " + clock.cells() + " c WHERE "
+                + clock.sameKey("c.", "OLD.") + "), 0))"; // for an insert that follows (W2)
+        return "UPDATE " + clock.rows() + " SET cl = cl + 1, n = 0, cv = " + (timed ? highest : "NULL") + ", actor = "
+                + self + ", version = "
                 + VERSION + "(), seq = " + seq(1) + ", ts = " + TS + "() WHERE " + clock.sameKey("", "OLD.") + "; "
                 + refuse(
                         "a row of the replicated table " + table.name()
@@ -194,18 +233,16 @@ final class Triggers {
         StringBuilder body = new StringBuilder(refuseUnfitKey());
         // One seq for the deletion, one for the new life, then one per column, whether or not it has a record.
         body.append(insertRow())
-                .append("SELECT " + key("NEW") + ", " + birth + ", o.n, o.cv + 1, " + self + ", " + VERSION + "(), "
+                .append("SELECT " + key("NEW") + ", " + birth + ", o.n, " + next("o.cv") + ", " + self + ", " + VERSION
+                        + "(), "
                         + seq(2 + clock.width()) + " + 1 + (o.n > 0), " + TS + "() FROM " + row + " o WHERE "
                         + clock.sameKey("o.", "OLD.")
                         + " ON CONFLICT DO UPDATE SET cl = " + nextLife() + ", n = excluded.n, cv = excluded.cv,"
                         + STAMP
                         + "; ");
+        body.append(firstSentinel());
         body.append(insertCell())
-                .append("SELECT " + clock.keys("r.") + ", " + ClockTables.SENTINEL + ", r.cl, " + self
-                        + ", r.version, r.seq - 1, r.ts FROM " + row + " r WHERE " + isNew
-                        + " AND r.cl = 1 AND r.n > 0 ON CONFLICT DO UPDATE SET cv = excluded.cv," + STAMP + "; ");
-        body.append(insertCell())
-                .append("SELECT " + clock.keys("r.") + ", c.col, c.cv + 1, " + self
+                .append("SELECT " + clock.keys("r.") + ", c.col, " + next("c.cv") + ", " + self
                         + ", r.version, r.seq - (r.n > 0) + 1 + c.col, r.ts FROM " + clock.cells() + " c CROSS JOIN "
                         + row + " r WHERE " + clock.sameKey("c.", "OLD.") + " AND c.col >= 0 AND " + isNew
                         + " ON CONFLICT DO UPDATE SET cv = excluded.cv," + STAMP + "; ");
@@ -228,8 +265,10 @@ final class Triggers {
     }
 
     private String changedCell(String id) {
-        return key("NEW") + ", " + id + ", 1 + coalesce((SELECT r.cv FROM " + clock.rows() + " r WHERE "
-                + clock.sameKey("r.", "NEW.") + " AND r.n > " + id + "), 0), " + self + ", " + VERSION + "(), " + seq(1)
+        return key("NEW") + ", " + id + ", "
+                + next("coalesce((SELECT r.cv FROM " + clock.rows() + " r WHERE " + clock.sameKey("r.", "NEW.")
+                        + " AND r.n > " + id + "), 0)")
+                + ", " + self + ", " + VERSION + "(), " + seq(1)
                 + ", " + TS + "()";
     }
 
@@ -241,8 +280,8 @@ final class Triggers {
         return "INSERT INTO " + clock.cells() + " (" + clock.keys() + ", " + ClockTables.CELL_COLUMNS + ") ";
     }
 
-    private static String countOnConflict() {
-        return " ON CONFLICT DO UPDATE SET cv = cv + 1," + STAMP + "; ";
+    private String countOnConflict() {
+        return " ON CONFLICT DO UPDATE SET cv = " + next("cv") + "," + STAMP + "; ";
     }
 
     private String deleteCells() {

@@ -5,6 +5,8 @@ import dev.corrosion.store.PreparedStatements;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** A replicated table with its clock, and the SQL that writes remote changes to it. On the writer thread. */
 final class UserTable {
@@ -46,6 +48,10 @@ final class UserTable {
         return table.columns();
     }
 
+    List<String> required() {
+        return table.required();
+    }
+
     ClockTables clock() {
         return clock;
     }
@@ -79,15 +85,25 @@ final class UserTable {
     }
 
     private String makeUpsert(List<String> columns) {
+        // SQLite checks NOT NULL before it finds the conflict, so required columns that are not set get their present
+        // values.
+        List<String> unchanged = table.required().stream()
+                .filter(column -> !columns.contains(column))
+                .toList();
+        String isRow = IntStream.range(0, table.key().size())
+                .mapToObj(i -> SqlNames.quote(table.key().get(i)) + " = ?" + (i + 1))
+                .collect(Collectors.joining(" AND ", " FROM " + SqlNames.quote(table.name()) + " WHERE ", ")"));
         // The alias keeps a table named "excluded" from hiding the row of that name.
         StringBuilder sql = new StringBuilder("INSERT INTO ")
                 .append(SqlNames.quote(table.name()))
                 .append(" AS present (")
                 .append(Sql.names(table.key()));
         columns.forEach(column -> sql.append(", ").append(SqlNames.quote(column)));
-        sql.append(") VALUES (")
-                .append(Sql.placeholders(table.key().size() + columns.size()))
-                .append(") ON CONFLICT DO ");
+        unchanged.forEach(column -> sql.append(", ").append(SqlNames.quote(column)));
+        sql.append(") VALUES (").append(Sql.placeholders(table.key().size() + columns.size()));
+        unchanged.forEach(column ->
+                sql.append(", (SELECT ").append(SqlNames.quote(column)).append(isRow));
+        sql.append(") ON CONFLICT DO ");
         if (columns.isEmpty()) {
             return sql.append("NOTHING").toString();
         }

@@ -60,9 +60,12 @@ public record Feature(int number) {
     /** Adds whether a node is new, so that others do not take its empty database for the data of the cluster. */
     public static final Feature SYNC_PHASE = new Feature(5);
 
+    /** Adds the request for the time of a peer, by which nodes measure clock skew. */
+    public static final Feature CLOCKS = new Feature(6);
+
     /** Features that this version supports. */
     public static final Set<Feature> SUPPORTED =
-            Set.of(MEMBER_SOFTWARE, FORGETTING, KEPT_TABLES, WHOLE_ROWS, SYNC_PHASE);
+            Set.of(MEMBER_SOFTWARE, FORGETTING, KEPT_TABLES, WHOLE_ROWS, SYNC_PHASE, CLOCKS);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

@@ -48,6 +48,8 @@ import dev.corrosion.node.security.NodeSecurity;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.node.snapshot.Backups;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
+import dev.corrosion.node.time.ClockSkew;
+import dev.corrosion.node.time.RowExpiry;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.verify.Verifier;
 import dev.corrosion.protocol.MemberRecord;
@@ -211,6 +213,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
                 replication.writer()::writeAlone,
                 replication::beforeRead,
                 replication::isCatalogueWaiting);
+        ClockSkew clocks = new ClockSkew(context, membership);
         this.parts = new NodeParts(
                 context,
                 membership,
@@ -221,7 +224,9 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
                 verifier,
                 stalls,
                 security,
-                new Backups(context.database(), context.counters(), context.clock()));
+                new Backups(context.database(), context.counters(), context.clock()),
+                clocks,
+                new RowExpiry(context, clocks, antiEntropy, tombstones::hasMajority, replication.writer(), readers));
         this.operations = new NodeOperations(
                 parts,
                 new TableStatistics(context, tombstones::horizon, readers),
@@ -237,11 +242,17 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
         security.start();
         membership.start(remembered);
         verifier.start();
+        followTableOptions();
         log.debug(
                 "Node {} ({}) listens on {}",
                 options.name(),
                 actorId(),
                 context.transport().address());
+    }
+
+    private void followTableOptions() {
+        parts.clocks().schemaChanged();
+        parts.expiry().schemaChanged();
     }
 
     /** Carries out the decisions of the tombstone collection. */
@@ -410,6 +421,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
                         },
                         MIGRATION_TIMEOUT));
         antiEntropy.tables().migrated();
+        followTableOptions();
         return plan.join();
     }
 

@@ -71,6 +71,11 @@ final class NodeGauges {
             String name = state.name().toLowerCase(Locale.ROOT);
             all.add(tagged("corrosion.members", "", "Other members, by state", "state", name, count));
         }
+        all.add(gauge(
+                "corrosion.clock.skew",
+                "seconds",
+                "Largest difference between the clock of this node and those of the members that it asked last",
+                parts.clocks().largestSeconds()));
     }
 
     private void data(List<NodeMetric> all, DatabaseLoad load) {

@@ -7,6 +7,8 @@ import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.StallDetector;
 import dev.corrosion.node.security.NodeSecurity;
 import dev.corrosion.node.snapshot.Backups;
+import dev.corrosion.node.time.ClockSkew;
+import dev.corrosion.node.time.RowExpiry;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.verify.Verifier;
 import dev.corrosion.subscription.Subscriptions;
@@ -22,4 +24,6 @@ record NodeParts(
         Verifier verifier,
         StallDetector stalls,
         NodeSecurity security,
-        Backups backups) {}
+        Backups backups,
+        ClockSkew clocks,
+        RowExpiry expiry) {}

@@ -3,6 +3,7 @@ package dev.corrosion.node;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.protocol.AwaitVersion;
+import dev.corrosion.protocol.ClockReading;
 import dev.corrosion.protocol.KnownTables;
 import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.ProtocolException;
@@ -67,6 +68,8 @@ final class PeerMessageRouter implements TransportListener {
                 parts.membership().onExchange(from, ping, responder);
             } else if (message instanceof KnownTables tables) {
                 parts.antiEntropy().tables().serve(from, tables, responder);
+            } else if (message instanceof ClockReading) {
+                parts.clocks().answer(from, responder);
             } else if (message instanceof VerifyMessage question) {
                 parts.verifier().serve(from, question, responder);
             } else if (message instanceof SyncMessage sync) {

@@ -103,6 +103,8 @@ final class StatusReport {
         warnings.addAll(parts.membership().connectivity().warnings());
         warnings.addAll(parts.membership().holderWarnings());
         warnings.addAll(parts.security().warnings(now));
+        warnings.addAll(parts.clocks().warnings());
+        warnings.addAll(parts.expiry().warnings());
         warnings.addAll(parts.backups().warnings());
         warnings.addAll(GivenUpRows.warnings(parts));
         return warnings;

@@ -11,5 +11,6 @@ public sealed interface Message
                 Want,
                 SyncMessage,
                 KnownTables,
+                ClockReading,
                 AwaitVersion,
                 VersionHeld {}

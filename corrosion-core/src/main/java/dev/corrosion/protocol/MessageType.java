@@ -32,7 +32,8 @@ enum MessageType {
     VERIFY_ROWS(42),
     VERIFY_STATES(43),
     VERIFY_REPAIR(44),
-    KNOWN_TABLES(50, Feature.KEPT_TABLES);
+    KNOWN_TABLES(50, Feature.KEPT_TABLES),
+    CLOCK_READING(51, Feature.CLOCKS);
 
     /** Highest number; the next bit marks a message with added fields. */
     static final int MAX_NUMBER = 0x7f;

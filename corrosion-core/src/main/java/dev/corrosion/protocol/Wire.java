@@ -76,6 +76,9 @@ public final class Wire {
         } else if (message instanceof KnownTables tables) {
             out.type(MessageType.KNOWN_TABLES);
             tables.write(out);
+        } else if (message instanceof ClockReading clock) {
+            out.type(MessageType.CLOCK_READING);
+            out.varint(Math.max(0, clock.millis()));
         } else if (message instanceof Have have) {
             out.type(MessageType.HAVE);
             BroadcastCodec.write(out, have.versions());
@@ -121,6 +124,7 @@ public final class Wire {
                     case AWAIT_VERSION -> new AwaitVersion(in.actor(), in.number(), in.number());
                     case VERSION_HELD -> new VersionHeld(in.actor(), in.number());
                     case KNOWN_TABLES -> KnownTables.read(in);
+                    case CLOCK_READING -> new ClockReading(in.number());
                     case HAVE -> new Have(BroadcastCodec.read(in));
                     case WANT -> new Want(BroadcastCodec.read(in));
                     default -> SyncCodec.read(type, in);

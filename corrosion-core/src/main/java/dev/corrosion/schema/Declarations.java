@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,7 +104,9 @@ final class Declarations {
     }
 
     private static List<String> words(SchemaStatement statement) {
-        return statement.tokens().stream().map(SqlToken::text).toList();
+        return Stream.concat(
+                        statement.tokens().stream().map(SqlToken::text), TableAnnotations.texts(statement).stream())
+                .toList();
     }
 
     private static String lower(SqlToken token) {

@@ -3,6 +3,7 @@ package dev.corrosion.schema;
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
 import dev.corrosion.SchemaPlan.Kind;
+import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
@@ -22,7 +23,13 @@ record DeclaredSchema(List<Table> tables, List<Other> others) {
      *
      * @param sql statement as SQLite stores it
      */
-    record Table(String name, String sql, SchemaStatement statement, TableColumns columns, TableBody body) {}
+    record Table(
+            String name,
+            String sql,
+            SchemaStatement statement,
+            TableColumns columns,
+            TableBody body,
+            TableOptions options) {}
 
     /**
      * Declared index, view or trigger.

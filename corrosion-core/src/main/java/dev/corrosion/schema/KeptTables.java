@@ -63,12 +63,14 @@ public final class KeptTables {
         return changed;
     }
 
-    /** Replaces all kept tables by parked changes, and returns their names. */
+    /** Replaces the tables that the first release cannot merge into by parked changes, and returns their names. */
     public Set<String> park() throws SQLException {
         replica.beginSchemaChange(connection);
         try (Statement statement = connection.createStatement()) {
             for (String table : replicated) {
-                if (present.table(table).filter(Item::isKept).isPresent()) {
+                if (present.table(table).filter(Item::isKept).isPresent()
+                        || TableColumns.read(connection, table).columns().stream()
+                                .anyMatch(TableColumns.Column::isRequired)) {
                     replica.parked().parkAll(table);
                     replica.drop(connection, table);
                     statement.execute("DROP TABLE " + quote(table));

@@ -4,7 +4,6 @@ import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.Change;
 import dev.corrosion.schema.TableColumns.Column;
-import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.UnicodeText;
@@ -148,34 +147,13 @@ final class ReplicationRules {
                         table.name(),
                         DEFAULT_NOW);
             }
-            boolean hasDefault =
-                    column.defaultValue() != null && !column.defaultValue().equalsIgnoreCase("NULL");
-            if (column.notNull() && column.key() == 0 && !column.generated() && !hasDefault) {
-                refuse(
-                        definition(column),
-                        "the column " + column.name() + " is NOT NULL without a DEFAULT, but a row may arrive before"
-                                + " this column of it; " + defaultFor(column)
-                                + (table.columns().key().isEmpty() ? ", make it a part of the key," : "")
-                                + " or drop NOT NULL");
-            }
-            if (hasDefault && !isValidText(String.valueOf(column.defaultValue()))) {
+            if (column.hasDefault() && !isValidText(String.valueOf(column.defaultValue()))) {
                 refuse(
                         definition(column),
                         "the DEFAULT of the column " + column.name() + " is a text that is not valid UTF-8; make it a"
                                 + " BLOB");
             }
         }
-    }
-
-    private String defaultFor(Column column) {
-        if (checks(table.statement().tokens()).stream().anyMatch(check -> TableBody.mentions(check, column.name()))) {
-            return "add a DEFAULT that passes its CHECK";
-        }
-        return switch (Affinity.of(column.type(), false)) {
-            case TEXT -> "write NOT NULL DEFAULT ''";
-            case INTEGER, REAL -> "write NOT NULL DEFAULT 0";
-            default -> "add a DEFAULT";
-        };
     }
 
     /** Only an expression can produce another text; one that SQLite cannot compute produces none. */
@@ -317,7 +295,10 @@ final class ReplicationRules {
                             + ") cannot hold: each node may change one of them, and the merge"
                             + " has both changes. Remove it, and check it when you write");
         }
-        if (used.size() == 1 && used.get(0).key() == 0 && !used.get(0).generated()) {
+        if (used.size() == 1
+                && used.get(0).key() == 0
+                && !used.get(0).generated()
+                && !used.get(0).isRequired()) {
             checkDefault(at, used.get(0), expression);
         }
     }

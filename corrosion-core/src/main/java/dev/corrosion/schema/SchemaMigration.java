@@ -6,6 +6,7 @@ import dev.corrosion.SchemaPlan;
 import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.store.SqlErrors;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,7 +111,16 @@ public final class SchemaMigration {
             }
             faults.requireNone();
             logDifferences(declared, present, memory, replicated, allowDestructive);
+            Set<String> withOtherOptions = TableOptions.store(
+                    connection,
+                    declared.tables().stream()
+                            .collect(Collectors.toMap(DeclaredSchema.Table::name, DeclaredSchema.Table::options)));
             new PlanRunner(connection, replica).run(steps, declared, faults);
+            withOtherOptions.retainAll(replicated);
+            withOtherOptions.retainAll(PresentSchema.replicated(connection));
+            for (String table : withOtherOptions) {
+                replica.refresh(connection, table);
+            }
             memory.update(
                     connection, declared, PresentSchema.read(connection), allowDestructive && declared.hasOwnTables());
             new KeptTables(connection, replica, application).declare(declared, now);

@@ -19,8 +19,10 @@ import dev.corrosion.schema.PlannedStep.Keeping;
 import dev.corrosion.schema.PresentSchema.Item;
 import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.InsertStatement;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.store.PlainSql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -179,6 +181,12 @@ final class SchemaPlanner {
         if (difference.isEmpty() || faults.count() > before) {
             return;
         }
+        List<Column> required =
+                difference.added().stream().filter(Column::isRequired).toList();
+        if (!required.isEmpty() && exists("SELECT 1 FROM " + quote(table.name()))) {
+            addRequired(table, there, required, difference);
+            return;
+        }
         Map<String, String> additions = new LinkedHashMap<>();
         for (Column column : difference.added()) {
             additions.put(column.name(), addition(table, column));
@@ -200,6 +208,33 @@ final class SchemaPlanner {
         }
         additions.forEach((column, sql) -> add(new AddColumn(table.name(), column, List.of(sql)), table.statement()));
         removals.forEach((column, sql) -> add(new DropColumn(table.name(), column, List.of(sql)), table.statement()));
+    }
+
+    /** Rows can get a required column only with the values that were kept when it was removed, as in a rollback. */
+    private void addRequired(Table table, Item there, List<Column> required, TableDifference difference)
+            throws SQLException {
+        for (Column column : required) {
+            if (!replicated.contains(table.name())
+                    || !exists("SELECT 1 FROM " + PresentSchema.INTERNAL + "_parked WHERE tbl = "
+                            + SqlNames.literal(table.name()) + " AND cid = " + SqlNames.literal(column.name()))) {
+                faults.add(
+                        table.statement(),
+                        table.body().column(column.name()).orElseThrow().first(),
+                        "the table " + table.name() + " cannot be changed: its rows have no value for the new column "
+                                + column.name() + ", which is NOT NULL. Give it a DEFAULT, or drop NOT NULL");
+            }
+        }
+        List<String> reasons = new ArrayList<>();
+        required.forEach(column -> reasons.add("the column " + column.name() + " is declared again"));
+        difference.changes().forEach(change -> reasons.add(change.what()));
+        dropped.addAll(present.dependents(table.name()));
+        Step step =
+                new RebuildTable(table.name(), reasons, !difference.changes().isEmpty(), List.of(table.sql()));
+        steps.add(new PlannedStep(step, table.statement(), null, Keeping.EVERYTHING));
+    }
+
+    private boolean exists(String query) throws SQLException {
+        return PlainSql.number(connection, "SELECT EXISTS (" + query + ")") == 1;
     }
 
     /** Existing rows take new defaults, which must therefore be the same on every node. */

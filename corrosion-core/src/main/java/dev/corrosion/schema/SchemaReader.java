@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
 import dev.corrosion.SchemaPlan.Kind;
+import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.schema.DeclaredSchema.Other;
 import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.sql.PlainSql;
@@ -76,7 +77,10 @@ final class SchemaReader {
 
     private List<SchemaStatement> split(SchemaSource source) {
         try {
-            return SchemaStatement.split(source, SqlTokenizer.tokenize(source.sql()));
+            List<SqlToken> tokens = SqlTokenizer.tokenize(source.sql());
+            List<SchemaStatement> statements = SchemaStatement.split(source, tokens);
+            TableAnnotations.refuseMisplaced(source, tokens, statements, faults);
+            return statements;
         } catch (CorrosionException e) {
             incomplete = true;
             int before = faults.count();
@@ -225,8 +229,15 @@ final class SchemaReader {
     private void add(String type, String name, String target, String sql, SchemaStatement statement)
             throws SQLException {
         if (type.equals("table")) {
-            tables.add(new Table(
-                    name, sql, statement, TableColumns.read(scratch, name), TableBody.of(statement.tokens())));
+            TableColumns columns = TableColumns.read(scratch, name);
+            TableOptions options = TableAnnotations.options(statement, columns, faults);
+            tables.add(new Table(name, sql, statement, columns, TableBody.of(statement.tokens()), options));
+            if (options.expiry() != null) {
+                String index = "corrosion_expiry_" + name;
+                String create = "CREATE INDEX " + SqlNames.quote(index) + " ON " + SqlNames.quote(name) + " ("
+                        + options.expiry() + ")";
+                others.add(new Other(Kind.INDEX, index, name, create, statement));
+            }
             return;
         }
         Kind kind = Kind.valueOf(type.toUpperCase(Locale.ROOT));

@@ -36,6 +36,15 @@ record TableColumns(List<Column> columns) {
             boolean generated,
             boolean stored) {
 
+        boolean hasDefault() {
+            return defaultValue != null && !defaultValue.equalsIgnoreCase("NULL");
+        }
+
+        /** Returns whether a row cannot be created without a value for this column, besides its key. */
+        boolean isRequired() {
+            return notNull && key == 0 && !generated && !hasDefault();
+        }
+
         /** Returns a description of a change that is not possible, or null. */
         @Nullable String differenceTo(Column other) {
             if (!type.equalsIgnoreCase(other.type)) {

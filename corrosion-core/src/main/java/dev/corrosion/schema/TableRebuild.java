@@ -103,6 +103,9 @@ final class TableRebuild {
 
     /** @throws dev.corrosion.SchemaException if the default could differ between nodes */
     static String defaultLiteral(Table table, Column column) {
+        if (column.isRequired()) {
+            return "NULL"; // which fails if any row takes it
+        }
         TableBody.Definition definition = table.body().column(column.name()).orElseThrow();
         try {
             return Scratch.defaultLiteral(

@@ -43,14 +43,12 @@ class SchemaFaultsTest extends SchemaTestBase {
             id TEXT PRIMARY KEY NO SENSE  | id TEXT PRIMARY KEY | column id of the table @: near "NO"
             """);
     private static final List<Plant> COLUMNS = Plant.table("""
-            , # TEXT NOT NULL       | , # TEXT NOT NULL DEFAULT '' | write NOT NULL DEFAULT ''
-            , # INT NOT NULL UNIQUE | , # INT NOT NULL DEFAULT 0   | write NOT NULL DEFAULT 0 | remove UNIQUE from (#)
-            , # INT NOT NULL CHECK (# > 0)    | , # INT NOT NULL DEFAULT 1 CHECK (# > 0) | add a DEFAULT that passes its CHECK
+            , # INT NOT NULL UNIQUE | , # INT NOT NULL CHECK (typeof(#) = 'integer') | remove UNIQUE from (#)
             , # INT DEFAULT 0 CHECK (@.# > 0) | , # INT DEFAULT 1 CHECK (@.# > 0)        | column # breaks its own CHECK
             , # REFERENCES @ ON DELETE CASCADE ON UPDATE SET NULL | , # REFERENCES @ | Remove ON UPDATE SET NULL and ON DELETE CASCADE
             , # REFERENCES public.@             | , # REFERENCES @  | remove the name of the schema
             , # DEFAULT (CAST(x'ff' AS TEXT))   | , # DEFAULT x'ff' | make it a BLOB
-            , # ENUM('a', 'b)') NOT NULL        | , # TEXT CHECK (# IN ('a', 'b)')) | write TEXT with a CHECK | drop NOT NULL
+            , # ENUM('a', 'b)') NOT NULL        | , # TEXT CHECK (# IN ('a', 'b)')) | write TEXT with a CHECK
             , # TIMESTAMP NOT NULL DEFAULT now() | , # TIMESTAMP NOT NULL DEFAULT (strftime('%Y-%m-%dT%H:%M:%fZ')) | write DEFAULT (strftime('%Y-%m-%dT%H:%M:%fZ'))
             , # TIMESTAMP(6) WITH TIME ZONE     | , # TIMESTAMP(6)  | 'WITH TIME ZONE' is not supported; remove it
             , # DATE ON UPDATE CURRENT_TIMESTAMP | , # DATE         | set the column in each UPDATE
@@ -58,7 +56,7 @@ class SchemaFaultsTest extends SchemaTestBase {
             , # TEXT DEFAULT 'a'::character varying UNIQUE | , # TEXT DEFAULT 'a' | '::character varying' | remove UNIQUE from (#)
             , `#` CHAR(9) CHARACTER SET utf8 COLLATE utf8_bin COMMENT 'UNSIGNED, UNIQUE' | , `#` CHAR(9) | SET utf8 | COMMENT | NOCASE
             , # TEXT CHECK (unknown(#))         | , # TEXT          | column # of the table @: no such function
-            , order INT NOT NULL                | , "order" INT     | write "order" | drop NOT NULL
+            , order INT NOT NULL                | , "order" INT     | write "order"
             """);
     private static final List<Plant> CONSTRAINTS = Plant.table("""
             , UNIQUE (a, b)       | | remove UNIQUE from (a, b)

@@ -226,7 +226,12 @@ class SchemaMigrationTest extends SchemaTestBase {
                 "CREATE TABLE t (id TEXT PRIMARY KEY, a UNIQUE) | UNIQUE",
                 "CREATE TABLE t (id TEXT PRIMARY KEY, a); CREATE UNIQUE INDEX i ON t (a) | UNIQUE",
                 "CREATE TABLE t (id TEXT PRIMARY KEY, a REFERENCES u ON DELETE CASCADE) | CASCADE",
-                "CREATE TABLE t (id TEXT PRIMARY KEY, a NOT NULL) | NOT NULL without a DEFAULT",
+                "CREATE TABLE t (id TEXT PRIMARY KEY /* @corrosion latest-wins */) | is not an option of a table",
+                "CREATE TABLE t (id TEXT PRIMARY KEY /* @corrosion expires-at due */) | names no column of the table: due",
+                "CREATE TABLE t (id TEXT PRIMARY KEY /* @corrosion expires-at id */, a /* @corrosion expires-at a */)"
+                        + " | at only one column",
+                "/* @corrosion latest-write-wins */ CREATE TABLE t (id TEXT PRIMARY KEY) | belongs to no table",
+                "CREATE TABLE t (id TEXT PRIMARY KEY); -- @corrosion latest-write-wins | belongs to no table",
                 "CREATE TABLE t (id TEXT COLLATE NOCASE PRIMARY KEY, a) | collation",
                 "CREATE TABLE t (id PRIMARY KEY, a) | has no type",
                 "CREATE TABLE t (id TEXT PRIMARY KEY, a, b, CHECK (a < b)) | several columns",

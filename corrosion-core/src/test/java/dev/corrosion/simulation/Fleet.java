@@ -21,6 +21,9 @@ final class Fleet {
     private final Map<Machine, Deployment> deployments = new HashMap<>();
     private int lostDisks;
 
+    /** Whether the applications also declare the {@link FleetTimedTables}. */
+    boolean withOptions;
+
     Fleet(World world) {
         this.world = world;
         this.findings = new FleetFindings(world);
@@ -40,7 +43,7 @@ final class Fleet {
         world.log.note(machine + " gets " + application + (second ? " 2" : " 1")
                 + (machine.allowDestructive ? ", destructive" : ""));
         deployments.put(machine, new Deployment(application, second));
-        machine.schema = application.schema(second);
+        machine.schema = application.schema(second) + (withOptions ? FleetTimedTables.schema(application, second) : "");
         try {
             machine.start();
         } catch (AssertionError e) {

@@ -21,7 +21,10 @@ final class FleetFindings {
         NO_WARNINGS,
         SPACE,
         COLLECTED,
-        CONFLICT_REPORTED
+        CONFLICT_REPORTED,
+        LATEST_WINS,
+        NOT_EXPIRED_EARLY,
+        EXPIRED
     }
 
     private final World world;

@@ -43,6 +43,7 @@ final class FleetScenario {
     private final FleetWorkload workload;
     private final FleetObservers observers;
     private final FleetOutcome outcome;
+    private @Nullable FleetTimedTables timed;
     private final List<String> story = new ArrayList<>();
 
     private FleetScenario(long seed, Path directory, PlantedBug bug, @Nullable Consumer<String> trace) {
@@ -75,7 +76,14 @@ final class FleetScenario {
     }
 
     static Report run(long seed, Path directory, PlantedBug bug, @Nullable Consumer<String> trace) {
+        return run(seed, false, directory, bug, trace);
+    }
+
+    /** @param withOptions whether the applications also use the {@link FleetTimedTables} */
+    static Report run(
+            long seed, boolean withOptions, Path directory, PlantedBug bug, @Nullable Consumer<String> trace) {
         FleetScenario scenario = new FleetScenario(seed, directory, bug, trace);
+        scenario.timed = withOptions ? new FleetTimedTables(scenario.fleet) : null;
         try {
             scenario.play();
             return scenario.report(seed);
@@ -107,6 +115,10 @@ final class FleetScenario {
         }
         world.plantedBug().agreed(world);
         outcome.checkRows();
+        if (timed != null) {
+            story.add(timed.checkOutcome());
+            agree();
+        }
         if (!alone && random.nextInt(10) == 0) {
             fillAndEmptyArchive();
         }
@@ -136,7 +148,7 @@ final class FleetScenario {
             fleet.deploy(machine, application, random.nextBoolean());
             world.run(Duration.ofMillis(200));
         }
-        workload.spread(10, Duration.ofSeconds(2));
+        spread(10, Duration.ofSeconds(2));
         world.run(Duration.ofSeconds(3));
     }
 
@@ -148,7 +160,7 @@ final class FleetScenario {
         Faults faults = new Faults(world, mix);
         faults.start();
         Duration active = world.settings().active();
-        workload.spread(30, active);
+        spread(30, active);
         boolean volumes = world.machines.size() == 1 || random.nextBoolean();
         int operations = random.nextInt(6);
         Machine machine = any();
@@ -186,7 +198,7 @@ final class FleetScenario {
         }
         world.cutOff(away);
         away.start();
-        workload.spread(25, RETENTION);
+        spread(25, RETENTION);
         world.run(RETENTION);
         if (random.nextInt(3) == 0) {
             fleet.switchRelease(away, random.nextBoolean());
@@ -194,7 +206,7 @@ final class FleetScenario {
         world.run(RETENTION.multipliedBy(2).plus(leaves ? Duration.ZERO : MEMBER_RETENTION));
         world.log.note(away + " returns");
         world.links.heal();
-        workload.spread(5, RETENTION);
+        spread(5, RETENTION);
         world.run(RETENTION.plusSeconds(1));
         return agree();
     }
@@ -232,12 +244,19 @@ final class FleetScenario {
         outcome.checkConflictReported(shop(), rival);
     }
 
+    private void spread(int bursts, Duration time) {
+        workload.spread(bursts, time);
+        if (timed != null) {
+            timed.spread(bursts, time);
+        }
+    }
+
     private boolean agree() {
         Agreement agreement = new Agreement(world);
         long end = world.time.now() + Scenario.CONVERGENCE.toNanos();
         do {
             world.run(Duration.ofSeconds(1));
-            if (agreement.isReached() && workload.isSettled()) {
+            if (agreement.isReached() && workload.isSettled() && (timed == null || timed.isSettled())) {
                 return true;
             }
         } while (world.time.now() < end);

@@ -45,14 +45,30 @@ class FleetTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("fewSeeds")
     void keepsItsGuarantees(long seed) {
-        run(seed);
+        run(seed, false);
     }
 
     @Tag("long")
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("manySeeds")
     void keepsItsGuaranteesWithManySeeds(long seed) {
-        run(seed);
+        run(seed, false);
+    }
+
+    @Test
+    void keepsTheOptionsOfTables() {
+        run(2, true);
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seedsWithOptions")
+    void keepsTheOptionsOfTablesWithManySeeds(long seed) {
+        run(seed, true);
+    }
+
+    static LongStream seedsWithOptions() {
+        return Seeds.few("simulation", LongStream.rangeClosed(3, 14).toArray());
     }
 
     @Test
@@ -87,9 +103,13 @@ class FleetTest {
                 change.last());
     }
 
-    private void run(long seed) {
+    private void run(long seed, boolean withOptions) {
         FleetScenario.Report report = FleetScenario.run(
-                seed, directory, PlantedBug.NONE, Boolean.getBoolean("simulation.trace") ? System.out::println : null);
+                seed,
+                withOptions,
+                directory,
+                PlantedBug.NONE,
+                Boolean.getBoolean("simulation.trace") ? System.out::println : null);
         System.out.println("fleet: " + report.summary());
         report.findings()
                 .forEach(

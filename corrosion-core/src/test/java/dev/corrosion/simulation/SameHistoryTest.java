@@ -46,6 +46,7 @@ class SameHistoryTest {
             selectMethod(WorkTest.class, "writeReachesADurableSubscriberInFewSteps"),
             selectClass(LoneNodeTest.class),
             selectIteration(selectMethod(RolloutTest.class, "replacedNodesAreAvailableWithAllRowsOnly", "long"), 0),
+            selectMethod(RowExpiryTest.class, "oneNodeDeletesAndAnotherTakesOver"),
             selectClass(LongAbsenceTest.class),
             selectClass(WholeRowsTest.class),
             selectClass(ShortStorm.class));

@@ -6,6 +6,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.query.WrittenRow;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,16 @@ import org.junit.jupiter.api.Test;
 class WrittenRowsTest {
 
     private static final ReplicatedTable TABLE = new ReplicatedTable(
-            1, "Services", List.of("id"), List.of(), List.of("Name", "port"), List.of(0, 1), Set.of(), false);
+            1,
+            "Services",
+            List.of("id"),
+            List.of(),
+            List.of("Name", "port"),
+            List.of(0, 1),
+            Set.of(),
+            List.of(),
+            false,
+            TableOptions.NONE);
 
     private final WrittenRows rows = new WrittenRows(List.of(TABLE));
 

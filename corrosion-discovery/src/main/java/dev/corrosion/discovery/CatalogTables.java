@@ -139,7 +139,7 @@ public final class CatalogTables {
                 WHERE callable AND standing = best;
             """, NodeAvailability.LOST_TOGETHER_MILLIS, SERVING, CRITICAL);
 
-    /** Schema to contribute to the node. All NOT NULL columns have a default, as replicated tables require. */
+    /** Schema to contribute to the node. */
     public static final CorrosionSchema SCHEMA = new CorrosionSchema("corrosion-discovery", TABLES + VIEWS);
 
     private CatalogTables() {}

@@ -1,5 +1,5 @@
 import { h, replace } from './dom.js';
-import { count, time } from './format.js';
+import { time } from './format.js';
 import { PagedList, table } from './list.js';
 
 const SECRET = /password|secret|token|credential|private|api-?key/i;
@@ -33,7 +33,7 @@ const HISTORY = [
   { title: 'Time', cell: change => time(change.at) },
   { title: 'Key', className: 'mono', cell: change => change.key },
   { title: 'Application', cell: scope },
-  { title: 'Change', cell: change => (change.deleted ? 'deleted' : change.writes > 1 ? `written (${count(change.writes)} writes in total)` : 'written') },
+  { title: 'Change', cell: change => (change.deleted ? 'deleted' : 'written') },
   { title: 'Node', cell: change => change.node }
 ];
 

@@ -2,6 +2,7 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.HoldBackStatus;
 import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.Bandwidth;
@@ -16,6 +17,7 @@ import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.subscription.Subscriptions;
 import dev.corrosion.transport.Peer;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -125,6 +127,11 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
         context.loop().execute(() -> client.fetchSnapshot(peer, member.get().address(), 0)
                 .whenComplete((replaced, failure) -> done.complete(failure == null && replaced)));
         return done;
+    }
+
+    /** Compares with a member, and completes with the versions that it has and this node lacks. Any thread. */
+    public CompletableFuture<Map<ActorId, RangeSet>> lacking(MemberRecord member) {
+        return client.lackingOf(member);
     }
 
     private boolean mayCopyFrom(Peer peer) {

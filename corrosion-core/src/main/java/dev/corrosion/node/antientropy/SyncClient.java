@@ -228,6 +228,10 @@ public final class SyncClient {
                 .whenComplete((found, failure) -> compared(compare, begun, found, failure));
     }
 
+    CompletableFuture<Map<ActorId, RangeSet>> lackingOf(MemberRecord member) {
+        return compareWith(member.address(), false).thenApply(found -> lacking(member.id(), found));
+    }
+
     private CompletableFuture<LedgerComparison.Found> compareWith(InetSocketAddress peer, boolean lacking) {
         return new LedgerComparison(
                         ledger, tombstones::known, question -> SingleReplyExchange.ask(transport, peer, question)

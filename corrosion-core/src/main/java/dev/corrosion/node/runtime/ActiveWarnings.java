@@ -49,6 +49,11 @@ public final class ActiveWarnings {
         }
     }
 
+    /** Ends a warning whose condition is no longer watched, without logging that it is resolved. */
+    public void drop(Object what) {
+        remove(what);
+    }
+
     private synchronized @Nullable String remove(Object what) {
         return texts.remove(what);
     }

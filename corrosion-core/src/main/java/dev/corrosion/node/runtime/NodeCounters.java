@@ -48,6 +48,7 @@ public final class NodeCounters {
 
     public final LongAdder tombstonesCollected = counter("corrosion.tombstones.collected", "Tombstones collected");
 
+    public final LongAdder rowsExpired = counter("corrosion.rows.expired", "Expired rows that this node deleted");
     public final LongAdder snapshotsInstalled =
             counter("corrosion.snapshots.installed", "Snapshots of other members installed");
     public final LongAdder rowsLeftOut =

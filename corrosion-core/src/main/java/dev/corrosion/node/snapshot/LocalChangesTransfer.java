@@ -252,7 +252,16 @@ public final class LocalChangesTransfer {
         changes.add(new Change(row.table(), pk, Change.SENTINEL, null, cl, version, self, cl, firstSeq, ts));
         found.values()
                 .forEach((column, value) -> changes.add(new Change(
-                        row.table(), pk, column, value, 1, version, self, cl, firstSeq + changes.size(), ts)));
+                        row.table(),
+                        pk,
+                        column,
+                        value,
+                        found.firstColVersion(),
+                        version,
+                        self,
+                        cl,
+                        firstSeq + changes.size(),
+                        ts)));
         return changes;
     }
 

@@ -253,6 +253,11 @@ public final class TombstoneCollector {
         return lacks.parted().map(peer -> String.format(Locale.ROOT, PARTED, peer));
     }
 
+    /** Returns whether this node belongs to a majority, or is alone and has no reason to think that it is cut off (G1). */
+    public boolean hasMajority() {
+        return rule.mayDecide(members());
+    }
+
     private MemberPresence members() {
         return MemberPresence.of(members.members(), members.hasOtherSeeds());
     }

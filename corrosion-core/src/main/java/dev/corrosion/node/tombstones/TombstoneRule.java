@@ -176,7 +176,7 @@ final class TombstoneRule {
     }
 
     /** Returns whether this node belongs to a majority, or is alone and has no reason to think that it is cut off (G1). */
-    private boolean mayDecide(MemberPresence known) {
+    synchronized boolean mayDecide(MemberPresence known) {
         boolean majority = epoch.hasMajority(known);
         isLastMember = majority
                 && known.counted().isEmpty()

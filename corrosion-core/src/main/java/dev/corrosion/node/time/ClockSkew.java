@@ -1,0 +1,187 @@
+package dev.corrosion.node.time;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.crdt.TableOptions;
+import dev.corrosion.feature.Feature;
+import dev.corrosion.node.runtime.ActiveWarnings;
+import dev.corrosion.node.runtime.MemberView;
+import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.node.runtime.RateLimitedLog;
+import dev.corrosion.node.runtime.SingleReplyExchange;
+import dev.corrosion.protocol.ClockReading;
+import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.Wire;
+import dev.corrosion.transport.ExchangeResponder;
+import dev.corrosion.transport.Peer;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Measures how far the clocks of other members are from this node's, as NTP does, and warns of differences. It asks one member
+ * after the other while a table has options that depend on clocks. On the event loop, unless stated otherwise.
+ */
+public final class ClockSkew {
+
+    /** Difference from which clocks disagree. */
+    private static final Duration TOLERANCE = Duration.ofSeconds(1);
+
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    /** Members whose last measurement counts. A node with a wrong clock disagrees with whichever they are. */
+    private static final int MAX_MEMBERS = 5;
+
+    private static final Logger log = LoggerFactory.getLogger(ClockSkew.class);
+
+    /**
+     * A measurement.
+     *
+     * @param millis by how much the member's clock is ahead
+     * @param errorMillis by how much that may be wrong: half of the round trip
+     */
+    record Offset(long millis, long errorMillis) {
+
+        boolean agrees() {
+            return Math.abs(millis) - errorMillis <= TOLERANCE.toMillis();
+        }
+    }
+
+    private final NodeContext context;
+    private final MemberView members;
+    private final ActiveWarnings warnings;
+
+    /** Oldest first. */
+    private final Map<ActorId, Offset> offsets = new LinkedHashMap<>();
+
+    private volatile double largestSeconds = Double.NaN;
+    private boolean running;
+    private int turn;
+
+    public ClockSkew(NodeContext context, MemberView members) {
+        this.context = context;
+        this.members = members;
+        this.warnings = new ActiveWarnings(new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, context.loop()::now));
+    }
+
+    /** Begins to measure if the schema needs it. Any thread, at the start and after each migration. */
+    public void schemaChanged() {
+        if (isNeeded()) {
+            context.loop().execute(() -> {
+                if (!running) {
+                    running = true;
+                    context.loop().schedule(INTERVAL.dividedBy(5), this::tick);
+                }
+            });
+        }
+    }
+
+    private boolean isNeeded() {
+        return context.replica().tables().stream()
+                .anyMatch(table -> !table.options().equals(TableOptions.NONE));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
+    private void tick() {
+        List<MemberRecord> present = present();
+        for (ActorId member : List.copyOf(offsets.keySet())) {
+            if (present.stream().noneMatch(one -> one.id().equals(member))) {
+                forget(member);
+            }
+        }
+        if (!present.isEmpty()) {
+            // Each node begins at another member.
+            measure(present.get(Math.floorMod(context.self().hashCode() + turn++, present.size())));
+        }
+        context.loop().schedule(INTERVAL, this::tick);
+    }
+
+    /** Returns the other members that are alive or suspect, ordered by ID. */
+    List<MemberRecord> present() {
+        return members.members().stream()
+                .filter(MemberRecord::isPresent)
+                .sorted(Comparator.comparing(MemberRecord::id))
+                .toList();
+    }
+
+    /** Completes on the event loop. Is empty if the member does not answer, which earlier versions do not. */
+    CompletableFuture<Optional<Offset>> measure(MemberRecord member) {
+        long begun = context.loop().now();
+        return SingleReplyExchange.ask(
+                        context.transport(),
+                        member.address(),
+                        new ClockReading(context.clock().millis()))
+                .handleAsync(
+                        (answer, failure) -> {
+                            if (failure != null || !(answer.message() instanceof ClockReading theirs)) {
+                                return Optional.empty();
+                            }
+                            long half = (context.loop().now() - begun) / 2_000_000;
+                            Offset offset = new Offset(
+                                    theirs.millis() + half - context.clock().millis(), half);
+                            record(member, offset);
+                            return Optional.of(offset);
+                        },
+                        context.loop()::execute);
+    }
+
+    private void record(MemberRecord member, Offset offset) {
+        offsets.remove(member.id());
+        offsets.put(member.id(), offset);
+        if (offset.agrees()) {
+            warnings.end(member.id());
+        } else {
+            warnings.begin(
+                    member.id(),
+                    String.format(
+                            Locale.ROOT,
+                            "the clock of %s (%s) is %.1f s %s this node's: check the clocks of both machines. Where the"
+                                    + " latest write wins, an earlier write from the faster clock can replace a later one",
+                            member.name(),
+                            member.id().shortId(),
+                            Math.abs(offset.millis()) / 1000.0,
+                            offset.millis() > 0 ? "ahead of" : "behind"));
+        }
+        if (offsets.size() > MAX_MEMBERS) {
+            forget(offsets.keySet().iterator().next());
+        }
+        updateLargest();
+    }
+
+    private void forget(ActorId member) {
+        offsets.remove(member);
+        warnings.drop(member);
+        updateLargest();
+    }
+
+    private void updateLargest() {
+        largestSeconds = offsets.values().stream()
+                .mapToDouble(offset -> Math.max(0, Math.abs(offset.millis()) - offset.errorMillis()) / 1000.0)
+                .max()
+                .orElse(Double.NaN);
+    }
+
+    /** Tells a peer the time. Any thread. */
+    public void answer(Peer peer, ExchangeResponder responder) {
+        if (peer.understands(Feature.CLOCKS)) {
+            responder.send(Wire.encode(new ClockReading(context.clock().millis()), peer.software()));
+        }
+        responder.end();
+    }
+
+    /** Returns the largest difference to the members that were asked last, in seconds; NaN if there is none. Any thread. */
+    public double largestSeconds() {
+        return largestSeconds;
+    }
+
+    /** Any thread. */
+    public List<String> warnings() {
+        return warnings.all();
+    }
+}

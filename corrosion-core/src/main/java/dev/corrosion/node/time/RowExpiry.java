@@ -1,0 +1,306 @@
+package dev.corrosion.node.time;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.Row;
+import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.node.antientropy.AntiEntropy;
+import dev.corrosion.node.replication.LocalWriter;
+import dev.corrosion.node.runtime.ActiveWarnings;
+import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.node.runtime.RateLimitedLog;
+import dev.corrosion.node.time.ClockSkew.Offset;
+import dev.corrosion.node.time.ExpiringTable.Survey;
+import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.sync.VersionSets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes expired rows. A delete beats a concurrent renewal, so a node deletes only after it has checked with other members that it
+ * lacks no write and that its clock is right.
+ *
+ * <p>There is no election. A node takes over when the oldest expired row of a table has stayed the same for its delay, which
+ * grows with its rank among the members. It then keeps the work by deleting sooner than any other, until it sees that another
+ * node was faster. On the event loop, unless stated otherwise.
+ */
+public final class RowExpiry {
+
+    /** Time for a renewal to arrive from members that are not asked. */
+    private static final Duration GRACE = Duration.ofSeconds(5);
+
+    /** Longest delay of the node that has the work. Others wait twice as long, and as much again whenever their rank doubles. */
+    private static final Duration DELAY = Duration.ofSeconds(4);
+
+    private static final Duration TICK = Duration.ofSeconds(1);
+
+    /** Time in which the members must answer. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** Time for which a check holds, however many rows there are. */
+    private static final Duration MAX_ROUND = Duration.ofSeconds(10);
+
+    /** Time from which an obstacle is reported. */
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private static final int ASKED_MEMBERS = 3;
+
+    private static final Logger log = LoggerFactory.getLogger(RowExpiry.class);
+
+    /** The oldest expired row of a table, and since when it has been that. */
+    private record Waiting(Row row, long since) {}
+
+    private record InvalidValues(String table) {}
+
+    /** Why this node must not delete now. */
+    private static final class Obstacle extends RuntimeException {
+
+        private static final long serialVersionUID = 1;
+
+        Obstacle(String reason) {
+            super(reason, null, false, false);
+        }
+    }
+
+    private final NodeContext context;
+    private final ClockSkew clocks;
+    private final AntiEntropy antiEntropy;
+    private final BooleanSupplier majority;
+    private final LocalWriter writer;
+    private final Executor readers;
+    private final ActiveWarnings warnings;
+    private final Map<String, Waiting> waiting = new HashMap<>();
+
+    /** Tables whose last oldest row this node has deleted, and those in which it has deleted since the last survey. */
+    private final Set<String> responsible = new HashSet<>();
+
+    private final Set<String> deletedHere = new HashSet<>();
+    private List<ExpiringTable> tables = List.of();
+
+    /** Null until a table needs expiry. */
+    private @Nullable Random random;
+
+    /** @param majority whether this node belongs to the majority of the members */
+    public RowExpiry(
+            NodeContext context,
+            ClockSkew clocks,
+            AntiEntropy antiEntropy,
+            BooleanSupplier majority,
+            LocalWriter writer,
+            Executor readers) {
+        this.context = context;
+        this.clocks = clocks;
+        this.antiEntropy = antiEntropy;
+        this.majority = majority;
+        this.writer = writer;
+        this.readers = readers;
+        this.warnings = new ActiveWarnings(new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, context.loop()::now));
+    }
+
+    /** Begins to look for expired rows if the schema needs it. Any thread, at the start and after each migration. */
+    public void schemaChanged() {
+        if (!declared().isEmpty()) {
+            context.loop().execute(() -> {
+                if (random == null) {
+                    random = context.host().newRandom();
+                    context.loop().schedule(TICK, this::tick);
+                }
+            });
+        }
+    }
+
+    private List<ExpiringTable> declared() {
+        return context.replica().tables().stream()
+                .flatMap(table -> ExpiringTable.of(table).stream())
+                .toList();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes continue
+    private void tick() {
+        List<ExpiringTable> now = declared();
+        tables.stream().filter(table -> !now.contains(table)).forEach(table -> note(new Survey(table, null, false)));
+        tables = now;
+        long before = cutoff();
+        CompletableFuture.completedFuture(now)
+                .thenApplyAsync(all -> survey(all, before), readers)
+                .thenComposeAsync(surveys -> expire(surveys, before), context.loop()::execute)
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        log.debug("Failed to look for expired rows: {}", failure.toString());
+                    }
+                    context.loop().schedule(TICK, this::tick);
+                });
+    }
+
+    /** Returns the second before which rows may be deleted. */
+    private long cutoff() {
+        return context.clock().instant().minus(GRACE).getEpochSecond();
+    }
+
+    private List<Survey> survey(List<ExpiringTable> all, long before) {
+        List<Survey> surveys = new ArrayList<>();
+        for (ExpiringTable table : all) {
+            surveys.add(context.database().read(connection -> table.survey(connection, before)));
+        }
+        return surveys;
+    }
+
+    private CompletableFuture<Void> expire(List<Survey> surveys, long before) {
+        surveys.forEach(this::note);
+        if (waiting.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        List<MemberRecord> present = clocks.present();
+        long rank = present.stream()
+                .filter(member -> member.id().compareTo(context.self()) < 0)
+                .count();
+        double takeOver = DELAY.toNanos() * (2 + Math.log1p((double) rank) / Math.log(2));
+        double goOn = DELAY.toNanos()
+                * Objects.requireNonNull(random).nextDouble(0.5, 1); // decides between two that have the work
+        List<ExpiringTable> due = tables.stream()
+                .filter(table -> waited(table) >= (responsible.contains(table.name()) ? goOn : takeOver))
+                .toList();
+        if (due.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> checked = check(present);
+        return CompletableFuture.allOf(due.stream()
+                .map(table -> checked.thenCompose(
+                                safe -> delete(table, before, context.loop().now()))
+                        .whenCompleteAsync((done, failure) -> report(table, failure), context.loop()::execute))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void note(Survey survey) {
+        String table = survey.table().name();
+        Row oldest = survey.oldest();
+        Waiting known = waiting.get(table);
+        if (known != null && !known.row().equals(oldest)) {
+            waiting.remove(table);
+            warnings.end(table);
+            if (deletedHere.remove(table)) {
+                responsible.add(table);
+            } else {
+                responsible.remove(table);
+            }
+        }
+        if (oldest != null) {
+            waiting.putIfAbsent(table, new Waiting(oldest, context.loop().now()));
+        }
+        if (survey.invalid()) {
+            warnings.begin(
+                    new InvalidValues(table),
+                    "some rows of the table " + table + " never expire, because their expires-at column holds no time."
+                            + " Write an ISO time, seconds or milliseconds since 1970, or NULL for never");
+        } else {
+            warnings.end(new InvalidValues(table));
+        }
+    }
+
+    /** Returns the nanoseconds for which no node has deleted the oldest expired row. */
+    private long waited(ExpiringTable table) {
+        Waiting known = waiting.get(table.name());
+        return known == null ? 0 : context.loop().now() - known.since();
+    }
+
+    /** Completes on the event loop when this node has all that some members have now. Fails if it must not delete. */
+    private CompletableFuture<Void> check(List<MemberRecord> present) {
+        if (!majority.getAsBoolean()) {
+            return CompletableFuture.failedFuture(new Obstacle("this node does not reach a majority of the members. If"
+                    + " the others are lost for good, restart it after corrosion.cluster.membership.retention"));
+        }
+        if (present.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (!antiEntropy.progress().status().synced()) {
+            return CompletableFuture.failedFuture(new Obstacle("this node is not synced yet"));
+        }
+        List<MemberRecord> asked = new ArrayList<>(present);
+        Collections.shuffle(asked, Objects.requireNonNull(random));
+        List<CompletableFuture<Optional<Offset>>> offsets = new ArrayList<>();
+        List<CompletableFuture<?>> answers = new ArrayList<>();
+        for (MemberRecord member : asked.subList(0, Math.min(ASKED_MEMBERS, asked.size()))) {
+            offsets.add(clocks.measure(member));
+            answers.add(catchUp(member));
+        }
+        answers.addAll(offsets);
+        CompletableFuture<Void> answered = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new));
+        context.loop().schedule(TIMEOUT, () -> answered.completeExceptionally(new Obstacle("members do not answer")));
+        return answered.thenRunAsync(
+                () -> requireRightClock(offsets.stream()
+                        .flatMap(offset -> offset.join().stream())
+                        .toList()),
+                context.loop()::execute);
+    }
+
+    /** Completes if the versions that a member has now are here after a short while. */
+    private CompletableFuture<Void> catchUp(MemberRecord member) {
+        return antiEntropy.lacking(member).thenCompose(lacking -> {
+            CompletableFuture<Map<ActorId, RangeSet>> later = new CompletableFuture<>();
+            context.loop().schedule(lacking.isEmpty() ? Duration.ZERO : TICK, () -> later.complete(lacking));
+            return later.thenAccept(wanted -> {
+                if (!VersionSets.missing(wanted, context.ledger()::of).isEmpty()) {
+                    throw new Obstacle("this node lacks transactions that " + member.name() + " has");
+                }
+            });
+        });
+    }
+
+    private static void requireRightClock(List<Offset> offsets) {
+        if (offsets.isEmpty()) {
+            throw new Obstacle("no member tells its time, which earlier versions do not. Update the other nodes");
+        }
+        if (2 * (offsets.stream().filter(Offset::agrees).count() + 1) <= offsets.size() + 1) {
+            throw new Obstacle("the clock of this node differs from those of other members: check the clocks");
+        }
+    }
+
+    /** Deletes batch after batch. The clock may have been corrected, or the schema changed, since the round began. */
+    private CompletableFuture<Void> delete(ExpiringTable table, long before, long begun) {
+        if (context.loop().now() - begun > MAX_ROUND.toNanos() || !declared().contains(table)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return writer.write(List.of(table.deleteBatch(Math.min(before, cutoff()))))
+                .thenComposeAsync(
+                        result -> {
+                            long rows = result.rowsAffected();
+                            if (rows > 0) {
+                                deletedHere.add(table.name());
+                            }
+                            context.counters().rowsExpired.add(rows);
+                            return rows < ExpiringTable.BATCH
+                                    ? CompletableFuture.completedFuture(null)
+                                    : delete(table, before, begun);
+                        },
+                        context.loop()::execute);
+    }
+
+    private void report(ExpiringTable table, @Nullable Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause != null && waited(table) >= PATIENCE.toNanos()) {
+            warnings.begin(
+                    table.name(),
+                    "expired rows of the table " + table.name() + " are not deleted: " + cause.getMessage());
+        }
+    }
+
+    /** Any thread. */
+    public List<String> warnings() {
+        return warnings.all();
+    }
+}
