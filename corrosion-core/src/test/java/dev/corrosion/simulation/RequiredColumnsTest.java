@@ -33,7 +33,14 @@ class RequiredColumnsTest {
 
     @AfterEach
     void close() {
-        cluster.close();
+        try {
+            // A refused version is fetched again, which can hide the fault but gives up the order.
+            assertThat(world.running()).allSatisfy(process -> assertThat(
+                            process.node().status().counters())
+                    .containsEntry("corrosion.versions.rejected", 0L));
+        } finally {
+            cluster.close();
+        }
     }
 
     @Test
