@@ -19,10 +19,10 @@ import dev.corrosion.schema.PlannedStep.Keeping;
 import dev.corrosion.schema.PresentSchema.Item;
 import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.InsertStatement;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
-import dev.corrosion.store.PlainSql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -184,7 +184,7 @@ final class SchemaPlanner {
         List<Column> required =
                 difference.added().stream().filter(Column::isRequired).toList();
         if (!required.isEmpty() && exists("SELECT 1 FROM " + quote(table.name()))) {
-            addRequired(table, there, required, difference);
+            addRequired(table, required, difference);
             return;
         }
         Map<String, String> additions = new LinkedHashMap<>();
@@ -211,8 +211,7 @@ final class SchemaPlanner {
     }
 
     /** Rows can get a required column only with the values that were kept when it was removed, as in a rollback. */
-    private void addRequired(Table table, Item there, List<Column> required, TableDifference difference)
-            throws SQLException {
+    private void addRequired(Table table, List<Column> required, TableDifference difference) throws SQLException {
         for (Column column : required) {
             if (!replicated.contains(table.name())
                     || !exists("SELECT 1 FROM " + PresentSchema.INTERNAL + "_parked WHERE tbl = "

@@ -5,7 +5,6 @@ import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import dev.corrosion.simulation.FleetFindings.Check;
 import dev.corrosion.simulation.FleetHistory.Effect;
-import dev.corrosion.simulation.FleetHistory.Key;
 import dev.corrosion.simulation.FleetHistory.Kind;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,15 +48,15 @@ final class FleetTimedTables implements Invariant {
     }
 
     /** @param replaces whether it wrote the whole row, so that it follows the latest of its cells */
-    private record Write(Key key, Rank clock, boolean replaces, Map<String, Long> values) {}
+    private record Write(FleetHistory.Key key, Rank clock, boolean replaces, Map<String, Long> values) {}
 
-    private record Unflushed(NodeRun process, Key key) {}
+    private record Unflushed(NodeRun process, FleetHistory.Key key) {}
 
     private final Fleet fleet;
     private final World world;
     private final Random random;
     private final Map<Long, Write> writes = new LinkedHashMap<>();
-    private final Map<Key, Boolean> isLongLease = new LinkedHashMap<>();
+    private final Map<FleetHistory.Key, Boolean> isLongLease = new LinkedHashMap<>();
     private final Map<Long, Unflushed> unflushed = new HashMap<>();
 
     /** Above the numbers of the other workload. */
@@ -122,13 +121,14 @@ final class FleetTimedTables implements Invariant {
     private void lease(NodeRun process, long number) {
         boolean isLong = random.nextBoolean();
         Instant until = world.time.clock(isLong ? LONG_LEASE : SHORT_LEASE).instant();
-        Key key = new Key("leases", number);
+        FleetHistory.Key key = new FleetHistory.Key("leases", number);
         String sql = "INSERT INTO leases VALUES (" + number + ", " + until.toEpochMilli() + ")";
         submit(process, number, key, sql, result -> isLongLease.put(key, isLong));
     }
 
     private void set(NodeRun process, long number, boolean withOption) {
-        Key key = new Key("switches", world.time.now() / KEY_LIFE.toNanos() * 2 + random.nextInt(2));
+        FleetHistory.Key key =
+                new FleetHistory.Key("switches", world.time.now() / KEY_LIFE.toNanos() * 2 + random.nextInt(2));
         boolean replaces = withOption && random.nextBoolean();
         String only = COLUMNS.get(random.nextInt(COLUMNS.size()));
         String insert = " INTO switches (id, a, b) VALUES (" + key.id() + ", " + value(key, "a", number) + ", "
@@ -147,7 +147,7 @@ final class FleetTimedTables implements Invariant {
         });
     }
 
-    private static String value(Key key, String column, long number) {
+    private static String value(FleetHistory.Key key, String column, long number) {
         return number * STEP + " + coalesce((SELECT " + column + " / " + STEP + " FROM switches WHERE id = " + key.id()
                 + "), 0)";
     }
@@ -157,7 +157,8 @@ final class FleetTimedTables implements Invariant {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-    private void submit(NodeRun process, long number, Key key, String sql, Consumer<WriteResult> acknowledged) {
+    private void submit(
+            NodeRun process, long number, FleetHistory.Key key, String sql, Consumer<WriteResult> acknowledged) {
         unflushed.put(number, new Unflushed(process, key));
         process.node().write(List.of(Statement.of(sql))).whenComplete((result, failure) -> {
             if (failure != null) {

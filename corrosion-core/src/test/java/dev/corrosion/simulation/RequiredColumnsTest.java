@@ -35,9 +35,9 @@ class RequiredColumnsTest {
     void close() {
         try {
             // A refused version is fetched again, which can hide the fault but gives up the order.
-            assertThat(world.running()).allSatisfy(process -> assertThat(
-                            process.node().status().counters())
-                    .containsEntry("corrosion.versions.rejected", 0L));
+            assertThat(world.running())
+                    .allSatisfy(process -> assertThat(process.node().status().counters())
+                            .containsEntry("corrosion.versions.rejected", 0L));
         } finally {
             cluster.close();
         }
