@@ -31,6 +31,9 @@ final class LocalWrites {
      */
     private static final int MAX_ROW_BYTES = Database.MAX_VALUE_BYTES + (64 << 10);
 
+    /** SQL function that is true, and lets the further writes of its transaction count as old ones (W5). */
+    private static final String BACKDATE = "corrosion_backdate";
+
     private final ReplicatedTables catalog;
     private final Set<Long> tables = new HashSet<>();
     private @Nullable SQLiteConnection limits;
@@ -53,6 +56,7 @@ final class LocalWrites {
         Function.create(connection, Triggers.RECORDING, function(f -> f.number(recording(f))), 3, 0);
         Function.create(connection, Triggers.VERSION, function(f -> f.number(version)), 0, perStatement);
         Function.create(connection, Triggers.NOW, function(f -> f.number(micros)), 0, perStatement);
+        Function.create(connection, BACKDATE, function(this::backdate), 0, 0);
         Function.create(connection, Triggers.TS, function(f -> f.timestamp(ts)), 0, perStatement);
         Function.create(connection, Triggers.SEQ, function(f -> f.number(nextSeq(f.argument(0), f.argument(1)))), 2, 0);
     }
@@ -115,6 +119,11 @@ final class LocalWrites {
 
     Set<Long> tables() {
         return tables;
+    }
+
+    private void backdate(Call call) throws SQLException {
+        micros = 0;
+        call.number(1);
     }
 
     private long recording() throws SQLException {

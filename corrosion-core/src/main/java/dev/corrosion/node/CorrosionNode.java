@@ -226,7 +226,14 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
                 security,
                 new Backups(context.database(), context.counters(), context.clock()),
                 clocks,
-                new RowExpiry(context, clocks, antiEntropy, tombstones::hasMajority, replication.writer(), readers));
+                new RowExpiry(
+                        context,
+                        clocks,
+                        antiEntropy,
+                        tombstones::hasMajority,
+                        seeds::isFilling,
+                        replication.writer(),
+                        readers));
         this.operations = new NodeOperations(
                 parts,
                 new TableStatistics(context, tombstones::horizon, readers),

@@ -170,6 +170,11 @@ public final class SeedResolver implements AutoCloseable {
         return registry != null && registry.listsHolders();
     }
 
+    /** See {@link SeedRegistry#isFilling}. */
+    public boolean isFilling() {
+        return registry != null && registry.isFilling();
+    }
+
     /** Returns the warnings of the registry. */
     List<String> warnings() {
         return registry == null ? List.of() : registry.warnings();

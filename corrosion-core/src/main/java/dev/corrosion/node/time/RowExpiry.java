@@ -81,6 +81,7 @@ public final class RowExpiry {
     private final ClockSkew clocks;
     private final AntiEntropy antiEntropy;
     private final BooleanSupplier majority;
+    private final BooleanSupplier filling;
     private final LocalWriter writer;
     private final Executor readers;
     private final ActiveWarnings warnings;
@@ -95,18 +96,23 @@ public final class RowExpiry {
     /** Null until a table needs expiry. */
     private @Nullable Random random;
 
-    /** @param majority whether this node belongs to the majority of the members */
+    /**
+     * @param majority whether this node belongs to the majority of the members
+     * @param filling whether rows are being moved into this database, to be compared with their source afterwards
+     */
     public RowExpiry(
             NodeContext context,
             ClockSkew clocks,
             AntiEntropy antiEntropy,
             BooleanSupplier majority,
+            BooleanSupplier filling,
             LocalWriter writer,
             Executor readers) {
         this.context = context;
         this.clocks = clocks;
         this.antiEntropy = antiEntropy;
         this.majority = majority;
+        this.filling = filling;
         this.writer = writer;
         this.readers = readers;
         this.warnings = new ActiveWarnings(new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, context.loop()::now));
@@ -223,6 +229,9 @@ public final class RowExpiry {
         if (!majority.getAsBoolean()) {
             return CompletableFuture.failedFuture(new Obstacle("this node does not reach a majority of the members. If"
                     + " the others are lost for good, restart it after corrosion.cluster.membership.retention"));
+        }
+        if (filling.getAsBoolean()) {
+            return CompletableFuture.failedFuture(new Obstacle("the database is not ready yet"));
         }
         if (present.isEmpty()) {
             return CompletableFuture.completedFuture(null);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -96,6 +97,7 @@ final class Holders implements SeedRegistry {
     private final String self;
     private final List<String> forgotten;
     private final Supplier<List<String>> otherWarnings;
+    private final BooleanSupplier filling;
     private final Disposable.Composite subscriptions = Disposables.composite();
     private volatile List<InetSocketAddress> running = List.of();
     private volatile Set<String> present = Set.of();
@@ -104,12 +106,18 @@ final class Holders implements SeedRegistry {
     private volatile boolean hasWarned;
 
     /** @param forgotten IDs of entries that do not count */
-    Holders(String database, Corrosion global, List<String> forgotten, Supplier<List<String>> otherWarnings) {
+    Holders(
+            String database,
+            Corrosion global,
+            List<String> forgotten,
+            Supplier<List<String>> otherWarnings,
+            BooleanSupplier filling) {
         this.database = database;
         this.global = global;
         this.self = global.actorId().toString();
         this.forgotten = forgotten;
         this.otherWarnings = otherWarnings;
+        this.filling = filling;
     }
 
     private Statement select() {
@@ -278,6 +286,11 @@ final class Holders implements SeedRegistry {
     @Override
     public List<InetSocketAddress> addresses() {
         return running;
+    }
+
+    @Override
+    public boolean isFilling() {
+        return filling.getAsBoolean();
     }
 
     @Override

@@ -88,7 +88,7 @@ final class NamedNode {
         if (isNew) {
             awaitCatalogue();
         }
-        Holders holders = new Holders(name, global, properties.forget(), this::warnings);
+        Holders holders = new Holders(name, global, properties.forget(), this::warnings, () -> pending.isPresent());
         List<Holders.Entry> sources = isNew ? holders.withData() : otherHolders(holders);
         hasOtherHolders = !sources.isEmpty();
         boolean waits = isNew || application.waitForSync() != null;

@@ -212,10 +212,13 @@ final class TableMove {
                 .filter(column -> !key.contains(column))
                 .map(column -> SqlNames.quote(column) + " = excluded." + SqlNames.quote(column))
                 .collect(Collectors.joining(", "));
-        // Once another node is done, its application changes and deletes rows, which must not come back.
+        // Once another node is done, its application changes and deletes rows, which must not come back. Where the
+        // latest
+        // write wins, the copies must not count as later than such changes.
         String insert = "INSERT INTO " + SqlNames.quote(table) + " (" + names(columns) + ") SELECT "
                 + String.join(", ", Collections.nCopies(columns.size(), "?"))
-                + " WHERE NOT EXISTS (SELECT 1 FROM named_database_moves WHERE name = ? AND state = '" + DONE + "')"
+                + " WHERE corrosion_backdate() AND NOT EXISTS (SELECT 1 FROM named_database_moves WHERE name = ? AND state = '"
+                + DONE + "')"
                 + " ON CONFLICT DO " + (updates.isEmpty() ? "NOTHING" : "UPDATE SET " + updates);
         Set<String> foreign = MARKS.contains(table) && columns.contains("listener") ? foreignListeners() : Set.of();
         List<Statement> batch = new ArrayList<>();

@@ -189,7 +189,7 @@ class NamedDatabaseTests {
         await().until(() ->
                 values(global, "SELECT has_data FROM named_database_holders").equals(List.of(1L)));
 
-        try (Holders holders = new Holders("other", global, List.of(), List::of)) {
+        try (Holders holders = new Holders("other", global, List.of(), List::of, () -> false)) {
             holders.follow(own(shop), true);
             global.write(Statement.of(
                     "INSERT INTO named_database_holders VALUES ('other', 'a', '0', 'gone', '127.0.0.1', 1, 1)"));

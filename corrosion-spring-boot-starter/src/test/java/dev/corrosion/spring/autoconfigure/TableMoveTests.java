@@ -70,6 +70,24 @@ class TableMoveTests {
         cluster.stop(former);
     }
 
+    /** Otherwise the copy of a slower instance would beat what the application has written after the move. */
+    @Test
+    @Tag("long")
+    void movedRowsDoNotCountAsTheLatestWrite() {
+        String flags =
+                "CREATE TABLE flags (name TEXT PRIMARY KEY, v TEXT NOT NULL /* @corrosion latest-write-wins */);";
+        String versions = "SELECT col_version > 1 FROM corrosion_changes WHERE \"table\" = 'flags' AND cid = 'v'";
+        ConfigurableApplicationContext former = cluster.start("shop-1", flags);
+        write(former, "INSERT INTO flags VALUES ('x', 'old')");
+        cluster.stop(former);
+
+        ConfigurableApplicationContext moved = cluster.start("shop-2", flags, SHOP, MOVE);
+
+        assertThat(values(own(moved), versions)).containsExactly(0L);
+        write(moved, "UPDATE flags SET v = 'new'");
+        assertThat(values(own(moved), versions)).containsExactly(1L);
+    }
+
     @Test
     @Tag("long")
     void movesRowsAndWhatListenersHaveHandled() {
