@@ -71,6 +71,8 @@ class HeldDatabaseTests {
                     .startsWith("404");
             assertThat(send(agent, "PUT", "/v1/databases/shop/schema/reload", ""))
                     .startsWith("200");
+            Files.writeString(directory.resolve("schema/shop/notes.sql"), "CREATE TABLE notes (id TEXT PRIMARY KEY);");
+            assertThat(send(agent, "PUT", "/v1/schema/reload", "")).contains("create the table notes");
             assertThat(send(agent, "GET", "/v1/metrics", "")).contains("database=\"shop\"", "database=\"global\"");
 
             assertThat(send(agent, "GET", "/corrosion/databases/shop/", "")).contains("<!doctype html>");

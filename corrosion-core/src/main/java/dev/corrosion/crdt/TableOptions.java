@@ -39,7 +39,7 @@ public record TableOptions(
                 : ("CASE WHEN typeof(?) = 'text' AND ? GLOB '[0-9][0-9][0-9][0-9]-*' THEN coalesce(unixepoch(?), "
                                 + invalid + ") WHEN ? IS NULL OR ? IN (0, '') THEN NULL"
                                 + " WHEN typeof(?) IN ('text', 'blob') OR ? < 1000000000 THEN " + invalid
-                                + " WHEN ? < 100000000000 THEN ? ELSE ? / 1000 END")
+                                + " WHEN ? < 1000000000000 THEN ? ELSE ? / 1000 END")
                         .replace("?", expiresAt);
     }
 

@@ -19,7 +19,11 @@ import java.util.regex.Pattern;
 final class TableAnnotations {
 
     private static final Pattern COMMENT = Pattern.compile("--([^\\n]*)|/\\*(.*?)\\*/", Pattern.DOTALL);
-    private static final Pattern ANNOTATION = Pattern.compile("(?im)^[\\h*]*@corrosion\\b:?(.*)$");
+
+    /** Tolerates slips in the prefix before the name of an option, which would otherwise be ignored without a word. */
+    private static final Pattern ANNOTATION = Pattern.compile("(?im)^-*[\\h*]*(?:@corrosion\\b:?"
+            + "|(?:@?\\h*cor+os+ion:?\\h+|@)(?=expires-at|latest-write-wins))(.*)$");
+
     private static final Pattern EXPIRES_AT = Pattern.compile("(?i)expires-at +(.+)");
     private static final String LATEST_WRITE_WINS = "latest-write-wins";
 

@@ -9,6 +9,8 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,12 +83,13 @@ class RowExpiryTest {
                 kept.add("[" + kept.size() + "]");
             }
         }
-        cluster.write(a, "INSERT INTO t VALUES ('null', NULL), ('zero', 0), ('empty', '')");
+        cluster.write(a, "INSERT INTO t VALUES ('null', NULL), ('zero', 0), ('empty', ''), ('9999', 253402300799)");
         assertThat(warnings(a)).isEmpty();
         cluster.write(
                 a,
-                "INSERT INTO t VALUES ('duration', 3600), ('word', 'now'), ('digits', '3600'), ('bad', '2001-13-45')");
-        kept.addAll(List.of("[null]", "[zero]", "[empty]", "[duration]", "[word]", "[digits]", "[bad]"));
+                "INSERT INTO t VALUES ('duration', 3600), ('between', 999999999999), ('word', 'now'), ('digits', '3600'), ('bad', '2001-13-45')");
+        kept.addAll(List.of(
+                "[null]", "[zero]", "[empty]", "[9999]", "[between]", "[duration]", "[word]", "[digits]", "[bad]"));
 
         world.run(Duration.ofSeconds(25));
 
@@ -183,6 +186,27 @@ class RowExpiryTest {
 
         cluster.assertEverywhere("SELECT k FROM t", "[x]");
         assertThat(warnings(c)).anyMatch(line -> line.contains("no member tells its time"));
+    }
+
+    @Test
+    void optionSurvivesSlipsButNotBeingCommentedOut() {
+        List<String> comments = List.of(
+                "--- @corrosion ", "-- @corosion ", "-- corrosion: ", "-- @ corrosion ", "-- @", "-- -- @corrosion ");
+
+        cluster.start(
+                IntStream.range(0, comments.size())
+                        .mapToObj(i -> "CREATE TABLE t" + i + " (k TEXT PRIMARY KEY, v " + comments.get(i)
+                                + "expires-at v\n);")
+                        .collect(Collectors.joining()),
+                a);
+
+        cluster.assertEverywhere(
+                "SELECT tbl_name FROM sqlite_schema WHERE name GLOB 'corrosion_expiry*'",
+                "[t0]",
+                "[t1]",
+                "[t2]",
+                "[t3]",
+                "[t4]");
     }
 
     @Test

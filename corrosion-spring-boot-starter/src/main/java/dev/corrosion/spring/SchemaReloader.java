@@ -4,6 +4,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Internal;
 import dev.corrosion.SchemaPlan;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -44,6 +46,15 @@ public final class SchemaReloader {
         SchemaPlan plan = corrosion.migrate(now.schema(), now.allowDestructiveSchema());
         log.info("Reloaded the schema: {}", plan);
         return plan;
+    }
+
+    /** Reloads the global database and then each named one, and returns all steps. A failure leaves the earlier ones migrated. */
+    public synchronized SchemaPlan reloadAll() {
+        List<SchemaPlan.Step> steps = new ArrayList<>(reload().steps());
+        named.keySet().stream()
+                .sorted()
+                .forEachOrdered(database -> steps.addAll(reload(database).steps()));
+        return new SchemaPlan(steps);
     }
 
     /** Like {@link #reload()}, for a named database that this node holds. */

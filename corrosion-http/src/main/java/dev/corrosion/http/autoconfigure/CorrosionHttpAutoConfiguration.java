@@ -68,7 +68,7 @@ public final class CorrosionHttpAutoConfiguration {
     @Bean
     @ConditionalOnBean(SchemaReloader.class)
     ApiExtension corrosionSchemaEndpoint(SchemaReloader reloader) {
-        return new SchemaEndpoint(reloader::reload);
+        return new SchemaEndpoint(reloader::reloadAll);
     }
 
     @Bean(destroyMethod = "close")
