@@ -308,6 +308,11 @@ final class LinkTable implements QuicLink.Owner {
     }
 
     @Override
+    public boolean awaitsGreeting() {
+        return links.stream().anyMatch(QuicLink::awaitsGreeting);
+    }
+
+    @Override
     public boolean isReplaced(QuicLink link) {
         Optional<QuicLink> other = links.stream()
                 .filter(known -> known != link && known.isReady() && known.isOpen())

@@ -61,6 +61,8 @@ final class QuicLink implements FrameSink {
     /** Time for which a replaced link stays open after its last exchange, for retransmissions. */
     private static final Duration LINGER = Duration.ofSeconds(1);
 
+    private static final int MAX_END_CHECKS = 50;
+
     /** Receives the events of a link. */
     interface Owner {
 
@@ -73,6 +75,9 @@ final class QuicLink implements FrameSink {
          * @return whether another link to the peer replaces this one, which then stays open for its exchanges
          */
         boolean isReplaced(QuicLink link);
+
+        /** Returns whether any link has completed its handshake and is not ready yet. */
+        boolean awaitsGreeting();
 
         /** Called once when the link is closed, even if it was never ready. */
         void onClosed(QuicLink link);
@@ -106,6 +111,7 @@ final class QuicLink implements FrameSink {
     private long readyAt;
     private int generation;
     private int attempts;
+    private int endChecks;
 
     QuicLink(LocalNode node, QuicChannel channel, @Nullable InetSocketAddress dialled, Owner owner) {
         this.node = node;
@@ -143,6 +149,10 @@ final class QuicLink implements FrameSink {
 
     boolean isReady() {
         return ready;
+    }
+
+    boolean awaitsGreeting() {
+        return certificate != null && !ready && isOpen();
     }
 
     /** Returns whether new messages may be sent. */
@@ -426,6 +436,9 @@ final class QuicLink implements FrameSink {
         if (retiring || owner.isReplaced(this)) {
             retire();
             lingerIfDone();
+        } else if (!closing && owner.awaitsGreeting() && endChecks++ < MAX_END_CHECKS) {
+            // The peer may have replaced this link by one whose greeting is still on its way.
+            ScheduledFuture<?> unused = channel.eventLoop().schedule(this::onEnd, 20, TimeUnit.MILLISECONDS);
         } else {
             close(ErrorCode.NORMAL, "");
         }
