@@ -1,5 +1,6 @@
 package dev.corrosion.agent;
 
+import dev.corrosion.discovery.autoconfigure.EurekaApiAutoConfiguration;
 import dev.corrosion.config.CorrosionConfigAutoConfiguration;
 import dev.corrosion.console.autoconfigure.CorrosionConsoleAutoConfiguration;
 import dev.corrosion.discovery.autoconfigure.ConsulBridgeAutoConfiguration;
@@ -49,6 +50,7 @@ import org.springframework.context.annotation.Import;
     CorrosionRegistrationAutoConfiguration.class,
     CorrosionAgentAutoConfiguration.class,
     ConsulBridgeAutoConfiguration.class,
+    EurekaApiAutoConfiguration.class,
     PrometheusTargetsAutoConfiguration.class,
     CorrosionDnsAutoConfiguration.class,
     CorrosionPostgresAutoConfiguration.class,

@@ -14,6 +14,7 @@ import java.util.Locale;
  *
  * <p>Instances with {@code source = 'client'} were registered by applications that use the node as their agent, those with
  * {@code source = 'api'} through Consul's API. Both survive a restart of the node; see {@link Standing#SUSPECT}.
+ * Those with {@code source = 'eureka'} have a lease, and do not depend on the state of their node.
  *
  * <p>{@code service_instances} adds two columns to each instance: {@code standing}, its {@link Standing} as seen by
  * this node, and {@code callable}, whether it has a valid host and port. {@code healthy_instances} contains the
@@ -28,6 +29,9 @@ public final class CatalogTables {
 
     /** Value of the column {@code source} for instances that were registered through Consul's API. */
     public static final String API = "api";
+
+    /** Value of the column {@code source} for instances of Eureka's API, whose clients can turn to any node. */
+    public static final String EUREKA = "eureka";
 
     /** Start of {@code status_detail} if an instance is DOWN only by its health indicators; see {@link Standing#KEPT}. */
     public static final String UNHEALTHY = "unhealthy: ";
@@ -116,6 +120,7 @@ public final class CatalogTables {
                     WHEN NOT %2$s THEN 'OUT'
                     WHEN EXISTS (SELECT 1 FROM checks c
                         WHERE c.instance_id = s.instance_id AND %3$s) THEN 'OUT'
+                    WHEN s.source = 'eureka' THEN iif(s.status = 'UP', 'UP', 'KEPT')
                     WHEN n.node_id IS NULL THEN CASE
                         WHEN s.source = 'client' THEN 'KEPT'
                         WHEN (SELECT count(*) FROM corrosion_members WHERE state IN ('ALIVE', 'SUSPECT')) > 1 THEN 'OUT'

@@ -6,7 +6,7 @@ package dev.corrosion.discovery;
  */
 public enum Standing {
 
-    /** Its status is UP, no check is critical, and its node is alive. */
+    /** Its status is UP, no check is critical, and its node is alive or it has a lease of Eureka's API. */
     UP,
 
     /**

@@ -21,6 +21,7 @@ class ArchitectureTests {
                     "dev.corrosion..",
                     "java..",
                     "javax.net.ssl",
+"javax.xml.stream",
                     "com.google.re2j..",
                     "io.netty..",
                     "org.jspecify..",

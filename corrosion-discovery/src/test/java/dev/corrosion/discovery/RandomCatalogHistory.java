@@ -156,7 +156,7 @@ public final class RandomCatalogHistory {
                 anyOf("{}", "{\"a\":\"b\"}", "nonsense"),
                 anyOf("[]", "[\"x\"]", "{"),
                 anyOf("", "north"),
-                anyOf("", "", "client", "api", "consul"));
+                anyOf("", "", "client", "api", "consul", "eureka"));
     }
 
     private String write(String sql, Object... parameters) {

@@ -1,5 +1,6 @@
 package dev.corrosion.http;
 
+import dev.corrosion.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -44,13 +45,33 @@ public interface ApiExtension {
     }
 
     /**
-     * Handles a request like {@link #answerLater}, if that takes microseconds, as with a kept response. Called first, on a thread
+     * Handles a request like {@link #answerLater(Call)}, if that takes microseconds, as with a kept response. Called first, on a thread
      * of the server, which must not block.
      *
      * @return null if the request needs a worker thread, as by default
      */
     default @Nullable Mono<ApiResponse> answerWithoutBlocking(Call call) {
         return null;
+    }
+
+    /** Like {@link #answerLater(Call)}, for extensions that need the headers of the request. */
+    @Internal
+    default Mono<ApiResponse> answerLater(Call call, Headers headers) {
+        return answerLater(call);
+    }
+
+    /** Like {@link #answerWithoutBlocking(Call)}, for extensions that need the headers of the request. */
+    @Internal
+    default @Nullable Mono<ApiResponse> answerWithoutBlocking(Call call, Headers headers) {
+        return answerWithoutBlocking(call);
+    }
+
+    /** Headers of a request. */
+    @Internal
+    interface Headers {
+
+        /** Returns the first value of a header whose name is given in lower case, or null if there is none. */
+        @Nullable String get(String name);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.corrosion.http;
 
+import java.util.Base64;
 import dev.corrosion.internal.Sha256;
 import dev.corrosion.internal.access.Caller;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,7 @@ import java.util.Set;
 final class Authorization {
 
     private static final String BEARER = "bearer ";
+    private static final String BASIC = "basic ";
 
     /** Header in which clients of Consul send their token. */
     private static final String CONSUL_TOKEN = "x-consul-token";
@@ -70,10 +72,24 @@ final class Authorization {
             return header.substring(BEARER.length()).trim();
         }
         String consul = request.header(CONSUL_TOKEN);
-        if (consul == null) {
-            throw ApiException.unauthorized("access token required: send the header Authorization: Bearer <token>");
+        if (consul != null) {
+            return consul.trim();
         }
-        return consul.trim();
+        if (header != null && header.toLowerCase(Locale.ROOT).startsWith(BASIC)) {
+            return password(header.substring(BASIC.length()).trim());
+        }
+        throw ApiException.unauthorized("access token required: send the header Authorization: Bearer <token>, or the"
+                + " token as the password of HTTP Basic");
+    }
+
+    /** Clients of Eureka can only send a user and a password. The user has no meaning. */
+    private static String password(String credentials) {
+        try {
+            String decoded = new String(Base64.getDecoder().decode(credentials), StandardCharsets.UTF_8);
+            return decoded.substring(decoded.indexOf(':') + 1);
+        } catch (IllegalArgumentException e) {
+            throw ApiException.unauthorized("the credentials of HTTP Basic are not valid Base64");
+        }
     }
 
     private static byte[] digest(String secret) {

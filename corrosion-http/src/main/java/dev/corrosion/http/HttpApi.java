@@ -280,9 +280,9 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
                 .flatMap(body -> {
                     ApiExtension.Call call = new ApiExtension.Call(
                             request.method(), request.path(), request.query(), request.parameters(), body, permissions);
-                    Mono<ApiResponse> answer = extension.answerWithoutBlocking(call);
+                    Mono<ApiResponse> answer = extension.answerWithoutBlocking(call, request::header);
                     return answer == null
-                            ? extensionWorkers.call(() -> extension.answerLater(call))
+                            ? extensionWorkers.call(() -> extension.answerLater(call, request::header))
                             : Mono.just(answer);
                 })
                 .doFinally(signal -> permit.close())

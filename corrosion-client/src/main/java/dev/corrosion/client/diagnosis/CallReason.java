@@ -45,6 +45,9 @@ public final class CallReason {
     }
 
     private static String ofNode(Row instance) {
+        if ("eureka".equals(instance.get("source"))) {
+            return ""; // its lease decides
+        }
         String state = instance.getString("state");
         if (state == null) {
             return "Its node is not a member of the cluster";

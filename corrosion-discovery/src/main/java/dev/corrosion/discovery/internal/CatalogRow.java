@@ -56,6 +56,9 @@ public record CatalogRow(
             return Standing.OUT;
         }
         Object source = row.get("source");
+        if (CatalogTables.EUREKA.equals(source)) {
+            return unhealthy ? Standing.KEPT : Standing.UP;
+        }
         boolean ofClient = CatalogTables.CLIENT.equals(source);
         if (ofClient && !nodes.byId().containsKey(nodeId)) {
             return Standing.KEPT; // its agent may have been replaced before this node joined

@@ -98,11 +98,6 @@ public final class EntityMapper {
                 .map(check -> check((List<?>) check))
                 .sorted(Comparator.comparing(Check::id))
                 .forEach(checks::add);
-        Map<String, String> metadata = map(text(row, "metadata"));
-        putUnlessEmpty(metadata, "zone", text(row, "zone"));
-        putUnlessEmpty(metadata, "group", text(row, "service_group"));
-        putUnlessEmpty(metadata, "version", text(row, "version"));
-        metadata.put("secure", String.valueOf(number(row, "secure") != 0));
         return new Instance(
                 node,
                 id,
@@ -111,12 +106,22 @@ public final class EntityMapper {
                 tags(text(row, "tags")),
                 text(row, "host"),
                 number(row, "port"),
-                metadata,
+                metadata(row),
                 Math.max(1, number(row, "weight")),
                 chosen,
                 List.copyOf(checks),
                 number(row, "registered_at"),
                 number(row, "updated_at"));
+    }
+
+    /** Returns the metadata of an instance, with the columns that clients read from it. */
+    public static Map<String, String> metadata(Row row) {
+        Map<String, String> metadata = map(text(row, "metadata"));
+        putUnlessEmpty(metadata, "zone", text(row, "zone"));
+        putUnlessEmpty(metadata, "group", text(row, "service_group"));
+        putUnlessEmpty(metadata, "version", text(row, "version"));
+        metadata.put("secure", String.valueOf(number(row, "secure") != 0));
+        return metadata;
     }
 
     private static Check check(List<?> columns) {
@@ -141,7 +146,7 @@ public final class EntityMapper {
     }
 
     /** Returns the tags in a JSON array. */
-    static List<String> tags(String json) {
+    public static List<String> tags(String json) {
         try {
             return JSON.parseList(json).stream().map(String::valueOf).toList();
         } catch (JsonParseException e) {
@@ -149,7 +154,8 @@ public final class EntityMapper {
         }
     }
 
-    private static Map<String, String> map(String json) {
+    /** Returns the members of a JSON object as texts. */
+    public static Map<String, String> map(String json) {
         try {
             return json.isEmpty() ? new TreeMap<>() : StandardJsonParser.parseTexts(json);
         } catch (JsonParseException e) {
@@ -157,7 +163,7 @@ public final class EntityMapper {
         }
     }
 
-    private static long number(Row row, String column) {
+    public static long number(Row row, String column) {
         return row.get(column) instanceof Long number ? number : 0;
     }
 }

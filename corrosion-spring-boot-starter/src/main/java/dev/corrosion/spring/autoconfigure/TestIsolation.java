@@ -213,6 +213,7 @@ final class TestIsolation {
         }
         values.put("corrosion.backup.directory", directory.resolve("backups").toString());
         values.put("corrosion.discovery.consul.bridge.url", "false");
+        values.put("corrosion.discovery.eureka.bridge-urls", "");
         if (isUnresolved(SECRET)) {
             values.put(SECRET, String.valueOf(directory.getFileName()));
         }

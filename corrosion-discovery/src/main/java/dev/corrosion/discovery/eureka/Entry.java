@@ -1,0 +1,53 @@
+package dev.corrosion.discovery.eureka;
+
+import dev.corrosion.discovery.eureka.Instance.Status;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+
+/** An instance in the answers of this node, from one of its changes to the next. Thread-safe. */
+final class Entry {
+
+    enum Action {
+        ADDED,
+        MODIFIED,
+        DELETED
+    }
+
+    final Registration registration;
+
+    /** The status for callers, in which checks and the state of its node count too. */
+    final Status status;
+
+    final Action action;
+
+    /** Time of the change on a steady clock, in milliseconds. */
+    final long changed;
+
+    private final AtomicReferenceArray<byte[]> encoded = new AtomicReferenceArray<>(Format.values().length);
+
+    Entry(Registration registration, Status status, Action action, long changed) {
+        this.registration = registration;
+        this.status = status;
+        this.action = action;
+        this.changed = changed;
+    }
+
+    Instance.Name name() {
+        return registration.name();
+    }
+
+    byte[] encoded(Format format) {
+        byte[] bytes = encoded.get(format.ordinal());
+        if (bytes == null) {
+            Instance instance = registration.instance();
+            bytes = format.instance(InstanceFields.listed(
+                            instance.with(status, instance.override(), instance.dirty()),
+                            registration.registered(),
+                            registration.updated(),
+                            action.name()))
+                    .getBytes(StandardCharsets.UTF_8);
+            encoded.set(format.ordinal(), bytes);
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,142 @@
+package dev.corrosion.discovery.eureka;
+
+import dev.corrosion.Statement;
+import dev.corrosion.WriteResult;
+import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.Standing;
+import dev.corrosion.discovery.eureka.Instance.Name;
+import dev.corrosion.discovery.eureka.Registration.State;
+import dev.corrosion.discovery.internal.Catalog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes the instances whose lease has expired, and keeps the rows of the others in order. The instances of an absent node stay
+ * for the duration of their lease, in which their clients find another server. Not thread-safe.
+ */
+final class LeaseMonitor {
+
+    /** Time between two checks while there are leases. */
+    private static final Duration BUSY = Duration.ofMillis(250);
+
+    static final Duration IDLE = Duration.ofSeconds(1);
+
+    /** Rows that one transaction marks. */
+    private static final int MAX_MARKED = 250;
+
+    private static final Logger log = LoggerFactory.getLogger(LeaseMonitor.class);
+
+    private final Registry registry;
+    private final Listing listing;
+    private final Leases leases;
+    private final String namespace;
+    private final String self;
+
+    /** For the absent nodes that own instances, the time of the leases at which they were first missed. */
+    private Map<String, Long> absentSince = Map.of();
+
+    private List<List<Registration>> leased = List.of();
+    private long revision;
+
+    LeaseMonitor(Registry registry, Listing listing, Leases leases, String namespace, String self) {
+        this.registry = registry;
+        this.listing = listing;
+        this.leases = leases;
+        this.namespace = namespace;
+        this.self = self;
+    }
+
+    /**
+     * Runs one check, and returns the time until the next one.
+     *
+     * @param used whether the listing has had clients. A node that has nothing to do with Eureka does not keep one
+     */
+    Duration check(Catalog catalog, boolean used) {
+        leases.tick();
+        boolean changed = catalog.revision() != revision;
+        revision = catalog.revision();
+        if (used || !leased.isEmpty() || (changed && hasLeases(catalog))) {
+            listing.update(catalog);
+            leased = changed ? listing.leased() : leased;
+        }
+        Map<String, Long> absent = new HashMap<>();
+        List<Statement> marks = new ArrayList<>();
+        for (List<Registration> rows : leased) {
+            for (Registration row : rows) {
+                if (registry.owns(row)) {
+                    leases.assume(row.instance(), Registry.timeout(row.instance(), row.origin()));
+                } else if (row.state() != State.EXPIRED && !isPresent(catalog, row.node())) {
+                    long since = absent.computeIfAbsent(
+                            row.node(), node -> absentSince.getOrDefault(node, leases.time() + delay(catalog)));
+                    Duration timeout = Registry.timeout(row.instance(), row.origin());
+                    if (leases.time() - since > timeout.toMillis() && marks.size() < MAX_MARKED) {
+                        marks.add(mark(catalog, row));
+                    }
+                }
+            }
+        }
+        absentSince = absent;
+        if (registry.write(marks).version() > 0) {
+            log.warn("Took out {} instances of Eureka's API: their agent is absent, and no other one has received a heartbeat", marks.size());
+        }
+        leases.expired().forEach(this::expire);
+        leased.stream().filter(this::needsRepair).forEach(rows -> repair(rows.get(0).name()));
+        return leased.isEmpty() ? IDLE : BUSY;
+    }
+
+    private boolean hasLeases(Catalog catalog) {
+        return catalog.namespace(namespace).services().values().stream()
+                .flatMap(service -> service.instances().stream())
+                .anyMatch(row -> CatalogTables.EUREKA.equals(row.row().get("source")));
+    }
+
+    static boolean isPresent(Catalog catalog, String id) {
+        Catalog.Node node = catalog.nodes().get(id);
+        return node != null && (node.standing() == Standing.UP || node.standing() == Standing.SUSPECT);
+    }
+
+    /** Lets nodes with lower IDs go first, so that few write the same. Not all of them need to serve Eureka's API. */
+    private long delay(Catalog catalog) {
+        long lower = catalog.nodes().keySet().stream()
+                .filter(id -> id.compareTo(self) < 0 && isPresent(catalog, id))
+                .count();
+        return IDLE.toMillis() * (Long.SIZE - Long.numberOfLeadingZeros(lower));
+    }
+
+    /** A node that may be cut off itself keeps the instances as a last resort. */
+    private Statement mark(Catalog catalog, Registration row) {
+        Catalog.Node node = catalog.nodes().get(row.node());
+        boolean mayBeCutOff = node == null
+                ? catalog.nodes().keySet().stream().noneMatch(id -> !id.equals(self) && isPresent(catalog, id))
+                : node.standing() == Standing.KEPT;
+        return InstanceRows.expire(row.key(), mayBeCutOff && row.instance().status() == Instance.Status.UP);
+    }
+
+    private void expire(Name name) {
+        WriteResult result = registry.edit(name, rows -> leases.isExpired(name) ? rows.removeOwn() : registry.nothing());
+        if (result.version() > 0) {
+            log.info("Removed instance {}, since its lease has expired", name);
+        }
+        leases.tick();
+    }
+
+    private boolean needsRepair(List<Registration> rows) {
+        Registration first = rows.get(0);
+        return (rows.size() > 1 || first.state() != State.INTACT)
+                && registry.owns(first)
+                && (first.state() != State.EXPIRED || leases.isConfirmed(first.name()));
+    }
+
+    /** Renews the lease, since the rows that are deleted may be those whose node gets the heartbeats. */
+    private void repair(Name name) {
+        registry.edit(name, rows -> {
+            Registration row = rows.current();
+            return row != null && registry.owns(row) ? rows.put(row.instance(), row.origin()) : registry.nothing();
+        });
+    }
+}

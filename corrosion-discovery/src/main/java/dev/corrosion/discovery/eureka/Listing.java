@@ -1,0 +1,253 @@
+package dev.corrosion.discovery.eureka;
+
+import dev.corrosion.Row;
+import dev.corrosion.discovery.Standing;
+import dev.corrosion.discovery.eureka.Entry.Action;
+import dev.corrosion.discovery.eureka.Instance.Name;
+import dev.corrosion.discovery.eureka.Instance.Status;
+import dev.corrosion.discovery.eureka.Registration.Origin;
+import dev.corrosion.discovery.eureka.Registration.State;
+import dev.corrosion.discovery.internal.Catalog;
+import dev.corrosion.discovery.internal.CatalogRow;
+import dev.corrosion.discovery.internal.SnapshotMap;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One namespace of the catalogue as Eureka's registry, with its recent changes. An update costs in proportion to the services that
+ * have changed. Thread-safe; does no I/O.
+ *
+ * <p>The first update counts as the addition of all instances. So a client that comes from another server with a removed instance
+ * has too many after the delta, and fetches the whole list.
+ */
+final class Listing {
+
+    /** Time for which a change is in the delta, as in Eureka. */
+    static final Duration RETENTION = Duration.ofMinutes(3);
+
+    /** Changes beyond the number of instances. Clients that miss removals notice it by the hash code. */
+    private static final int MAX_REMOVALS = 10_000;
+
+    /** The two answers that all clients ask for, which are kept. */
+    record Kept(boolean delta, Format format) {}
+
+    /** @param status null if it is not listed */
+    private record Candidate(Row row, Registration registration, @Nullable Status status) {}
+
+    private final String namespace;
+    private final InstantSource clock;
+    private final NavigableMap<Name, Entry> entries = new ConcurrentSkipListMap<>();
+    private final Map<Kept, Document> documents = new ConcurrentHashMap<>();
+    private volatile Catalog catalog = Catalog.EMPTY;
+
+    /** By normalized name of the service, and by key. Guarded by this, like the fields below. */
+    private final Map<String, Map<String, Candidate>> byService = new HashMap<>();
+
+    private final Map<Name, List<Candidate>> byName = new HashMap<>();
+
+    /** The last change of each instance, oldest first. */
+    private final Map<Name, Entry> changes = new LinkedHashMap<>();
+
+    /** Python's client ignores a delta with the version of the last one, which may be from another server. */
+    private long version;
+
+    Listing(String namespace, InstantSource clock) {
+        this.namespace = namespace;
+        this.clock = clock;
+    }
+
+    /** Returns whether this has been updated to a snapshot, or to a later one. Does not block. */
+    boolean isAt(Catalog snapshot) {
+        return catalog.revision() >= snapshot.revision();
+    }
+
+    synchronized void update(Catalog snapshot) {
+        boolean changed = false;
+        if (!isAt(snapshot)) {
+            Catalog.Namespace now = snapshot.namespace(namespace);
+            Set<Name> touched = new HashSet<>();
+            for (String service :
+                    SnapshotMap.changedKeys(catalog.namespace(namespace).services(), now.services())) {
+                replace(service, now.service(service).instances(), touched);
+            }
+            for (Name name : touched) {
+                changed |= choose(name);
+            }
+        }
+        if (changed) {
+            documents.clear();
+        }
+        if (forgetChanges() || changed) {
+            documents.keySet().removeIf(Kept::delta);
+            version = Math.max(version + 1, clock.millis());
+        }
+        if (!isAt(snapshot)) {
+            catalog = snapshot;
+        }
+    }
+
+    private void replace(String service, List<CatalogRow> rows, Set<Name> touched) {
+        Map<String, Candidate> before = Objects.requireNonNullElseGet(byService.remove(service), HashMap::new);
+        Map<String, Candidate> now = new HashMap<>();
+        Standing best = rows.stream()
+                .filter(CatalogRow::callable)
+                .map(CatalogRow::standing)
+                .min(Comparator.naturalOrder())
+                .orElse(Standing.OUT);
+        for (CatalogRow row : rows) {
+            Candidate known = before.get(row.id());
+            boolean sameRow = known != null && known.row().equals(row.row());
+            Registration registration = known != null && sameRow ? known.registration() : InstanceRows.read(row.row());
+            Status status = status(row, registration, best);
+            if (known != null && sameRow && known.status() == status) {
+                now.put(row.id(), known);
+                before.remove(row.id());
+            } else {
+                Candidate candidate = new Candidate(row.row(), registration, status);
+                now.put(row.id(), candidate);
+                byName.computeIfAbsent(registration.name(), name -> new ArrayList<>(1))
+                        .add(candidate);
+                touched.add(registration.name());
+            }
+        }
+        for (Candidate gone : before.values()) {
+            Name name = gone.registration().name();
+            byName.computeIfPresent(name, (same, all) -> all.remove(gone) && all.isEmpty() ? null : all);
+            touched.add(name);
+        }
+        if (!now.isEmpty()) {
+            byService.put(service, now);
+        }
+    }
+
+    /** Eureka's clients call what is UP, so that is the status of exactly those instances that other callers get. */
+    private static @Nullable Status status(CatalogRow row, Registration registration, Standing best) {
+        boolean isOther = registration.origin() == Origin.OTHER;
+        if (isOther && (!row.callable() || row.service().isBlank())) {
+            return null;
+        }
+        if (row.standing() != Standing.OUT && row.standing().compareTo(best) <= 0) {
+            return Status.UP;
+        }
+        Status reported = registration.instance().status();
+        return registration.state() == State.EXPIRED ? null : reported == Status.UP ? Status.DOWN : reported;
+    }
+
+    /** Lists the row of an instance that counts. Returns whether that is a change. */
+    private boolean choose(Name name) {
+        Candidate chosen = byName.getOrDefault(name, List.of()).stream()
+                .max(Comparator.comparing(Candidate::registration, Registration.PRECEDENCE))
+                .orElse(null);
+        Status status = chosen == null ? null : chosen.status();
+        Entry before = entries.get(name);
+        Entry now;
+        if (chosen != null && status != null) {
+            if (before != null && before.status == status && before.registration.equals(chosen.registration())) {
+                return false;
+            }
+            // JavaScript's client ignores the addition of an instance that it knows.
+            Action action = before == null && !changes.containsKey(name) ? Action.ADDED : Action.MODIFIED;
+            now = new Entry(chosen.registration(), status, action, clock.millis());
+            entries.put(name, now);
+        } else if (before != null) {
+            now = new Entry(before.registration, before.status, Action.DELETED, clock.millis());
+            entries.remove(name);
+        } else {
+            return false;
+        }
+        changes.remove(name);
+        changes.put(name, now);
+        return true;
+    }
+
+    private boolean forgetChanges() {
+        int before = changes.size();
+        long oldest = clock.millis() - RETENTION.toMillis();
+        Iterator<Entry> all = changes.values().iterator();
+        while (all.hasNext() && (all.next().changed < oldest || changes.size() > byName.size() + MAX_REMOVALS)) {
+            all.remove();
+        }
+        return changes.size() < before;
+    }
+
+    /** Does not block. */
+    @Nullable Entry find(Name name) {
+        return entries.get(name);
+    }
+
+    /** Returns a document if it has been asked for since the last change. Does not block. */
+    @Nullable Document kept(Kept kind) {
+        return documents.get(kind);
+    }
+
+    synchronized Document document(Kept kind) {
+        return documents.computeIfAbsent(kind, same -> {
+            List<Entry> all = List.copyOf(entries.values());
+            if (!kind.delta()) {
+                return Document.ofList(kind.format(), 1, hash(all), all);
+            }
+            // Removals come first, since JavaScript's client identifies instances by host and port.
+            List<Entry> recent = changes.values().stream()
+                    .sorted(Comparator.<Entry, String>comparing(entry -> entry.name().app())
+                            .thenComparing(entry -> entry.action != Action.DELETED))
+                    .toList();
+            return Document.ofList(kind.format(), version, hash(all), recent);
+        });
+    }
+
+    /** Returns the instances that meet a condition, sorted by name. */
+    synchronized List<Entry> select(Predicate<Entry> condition) {
+        return entries.values().stream().filter(condition).toList();
+    }
+
+    synchronized List<Entry> application(String app) {
+        Name first = new Name(app, "");
+        return entries.tailMap(first).values().stream()
+                .takeWhile(entry -> entry.name().app().equals(first.app()))
+                .toList();
+    }
+
+    /** Returns the rows of each instance that has a lease, listed or not; the row that counts is the first. */
+    synchronized List<List<Registration>> leased() {
+        List<List<Registration>> all = new ArrayList<>();
+        for (List<Candidate> candidates : byName.values()) {
+            List<Registration> rows = new ArrayList<>(1);
+            candidates.forEach(candidate -> rows.add(candidate.registration()));
+            rows.removeIf(row -> row.origin() == Origin.OTHER);
+            rows.sort(Registration.PRECEDENCE.reversed());
+            if (!rows.isEmpty()) {
+                all.add(rows);
+            }
+        }
+        return all;
+    }
+
+    /** Returns Eureka's hash code: the number of instances with each status, as in {@code DOWN_1_UP_5_}. */
+    static String hash(Collection<Entry> all) {
+        int[] counts = new int[Status.values().length];
+        all.forEach(entry -> counts[entry.status.ordinal()]++);
+        StringBuilder hash = new StringBuilder();
+        for (Status status : Status.values()) {
+            if (counts[status.ordinal()] > 0) {
+                hash.append(status).append('_').append(counts[status.ordinal()]).append('_');
+            }
+        }
+        return hash.toString();
+    }
+}
