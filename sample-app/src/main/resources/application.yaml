@@ -76,6 +76,10 @@ spring:
       on-profile: orders
   application:
     name: orders
+corrosion:
+  database:
+    held:
+      - name: carts # beside the global database, in which the orders are shared with stock
 ---
 spring:
   config:

@@ -1,12 +1,12 @@
 package dev.corrosion.agent;
 
-import dev.corrosion.discovery.autoconfigure.EurekaApiAutoConfiguration;
 import dev.corrosion.config.CorrosionConfigAutoConfiguration;
 import dev.corrosion.console.autoconfigure.CorrosionConsoleAutoConfiguration;
 import dev.corrosion.discovery.autoconfigure.ConsulBridgeAutoConfiguration;
 import dev.corrosion.discovery.autoconfigure.CorrosionAgentAutoConfiguration;
 import dev.corrosion.discovery.autoconfigure.CorrosionCatalogAutoConfiguration;
 import dev.corrosion.discovery.autoconfigure.CorrosionRegistrationAutoConfiguration;
+import dev.corrosion.discovery.autoconfigure.EurekaApiAutoConfiguration;
 import dev.corrosion.discovery.autoconfigure.PrometheusTargetsAutoConfiguration;
 import dev.corrosion.dns.autoconfigure.CorrosionDnsAutoConfiguration;
 import dev.corrosion.http.autoconfigure.CorrosionHttpAutoConfiguration;

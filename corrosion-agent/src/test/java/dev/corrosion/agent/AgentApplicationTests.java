@@ -64,6 +64,7 @@ class AgentApplicationTests {
         return HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                                .header("Content-Type", "application/json")
                                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());
@@ -98,6 +99,22 @@ class AgentApplicationTests {
                                 .get())
                         .isEqualTo("1 1 5432 0a000007.addr.consul."));
         assertThat(send("GET", "/v1/metrics").body()).contains("corrosion_dns_responses_total{code=\"NOERROR\"} ");
+    }
+
+    @Test
+    void clientsOfEurekaAndConsulFindEachOther() throws Exception {
+        send("PUT", "/v1/agent/service/register", """
+                {"Name": "db", "Address": "127.0.0.7", "Port": 5432, "Meta": {"zone": "a"}}""");
+        send("POST", "/eureka/apps/ORDERS", """
+                {"instance": {"app": "ORDERS", "vipAddress": "orders", "hostName": "127.0.0.8", "ipAddr": "127.0.0.8",
+                "securePort": {"$": 8443, "@enabled": true}, "metadata": {"zone": "b"}, "dataCenterInfo": {"name": "MyOwn"}}}""");
+
+        await().untilAsserted(() -> {
+            assertThat(send("GET", "/eureka/vips/db").body())
+                    .contains("<status>UP</status>", "<port enabled=\"true\">5432</port>", "<zone>a</zone>");
+            assertThat(send("GET", "/v1/health/service/orders?passing").body())
+                    .contains("\"Port\":8443", "\"zone\":\"b\"", "\"secure\":\"true\"");
+        });
     }
 
     @Test

@@ -24,6 +24,7 @@ import dev.corrosion.benchmarks.rolling.RollingBenchmark;
 import dev.corrosion.benchmarks.rolling.RollingCaller;
 import dev.corrosion.benchmarks.rolling.RollingOptions;
 import dev.corrosion.benchmarks.rolling.RollingServer;
+import dev.corrosion.benchmarks.simulation.RegionalBenchmark;
 import dev.corrosion.benchmarks.simulation.SimulateBenchmark;
 import dev.corrosion.benchmarks.simulation.SimulateOptions;
 import dev.corrosion.benchmarks.store.StoreBenchmark;
@@ -42,11 +43,12 @@ import java.util.List;
 public final class Benchmarks {
 
     private static final String HELP = """
-            usage: java -jar benchmarks.jar store|simulate|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres [options]
+            usage: java -jar benchmarks.jar store|simulate|regional|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres [options]
 
             Prints the results as lines of the form "name: value", followed by a line for each target.
 
             """ + StoreOptions.HELP + "\n" + SimulateOptions.HELP + "\n"
+            + RegionalBenchmark.HELP + "\n"
             + PropagationOptions.HELP + "\n"
             + SubscriptionOptions.HELP + "\n" + DiscoveryBenchmarkOptions.HELP + "\n" + ConsulApiOptions.HELP + "\n"
             + RollingOptions.HELP + "\n" + ClientsOptions.HELP + "\n"
@@ -73,6 +75,7 @@ public final class Benchmarks {
                 case "propagation" -> new PropagationBenchmark(PropagationOptions.parse(options), report).run();
                 case PropagationNode.COMMAND -> Answers.give(new PropagationNode(Path.of(options.get(0))));
                 case "simulate" -> new SimulateBenchmark(SimulateOptions.parse(options), report).run();
+                case "regional" -> RegionalBenchmark.run(SimulateOptions.parse(options), report);
                 case "subscriptions" -> new SubscriptionBenchmark(SubscriptionOptions.parse(options), report).run();
                 case "discovery" -> new DiscoveryBenchmark(DiscoveryBenchmarkOptions.parse(options), report).run();
                 case DiscoveryNode.COMMAND -> Answers.give(new DiscoveryNode(Path.of(options.get(0))));

@@ -33,6 +33,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.autoconfigure.json.JsonTest;
 import org.springframework.boot.test.context.ConfigDataApplicationContextInitializer;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -222,6 +224,16 @@ class TestIsolationTests {
                         String.valueOf(context.getBean(BackupProperties.class).directory()))
                 .contains("corrosion-test-"));
         assertUntouched();
+    }
+
+    @Test
+    void hasNoBridgeToEurekaOfProduction() throws IOException {
+        String property = "corrosion.discovery.eureka.bridge-urls";
+        run(Plain.class, property + "[0]=http://127.0.0.1:1/eureka/", context -> assertThat(
+                        Binder.get(context.getEnvironment())
+                                .bind(property, Bindable.listOf(String.class))
+                                .orElseGet(List::of))
+                .isEmpty());
     }
 
     @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.DEFINED_PORT)

@@ -21,7 +21,7 @@ class ArchitectureTests {
                     "dev.corrosion..",
                     "java..",
                     "javax.net.ssl",
-"javax.xml.stream",
+                    "javax.xml.stream",
                     "com.google.re2j..",
                     "io.netty..",
                     "org.jspecify..",

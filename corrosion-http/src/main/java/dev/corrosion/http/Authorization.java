@@ -1,10 +1,10 @@
 package dev.corrosion.http;
 
-import java.util.Base64;
 import dev.corrosion.internal.Sha256;
 import dev.corrosion.internal.access.Caller;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

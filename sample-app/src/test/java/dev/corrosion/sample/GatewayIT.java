@@ -107,6 +107,20 @@ class GatewayIT {
     }
 
     @Test
+    void cartsReachTheirHoldersOnly() {
+        SampleNode orders = nodes.get(4);
+        SampleNode plain = nodes.get(5);
+        await().until(() -> orders.status("/orders/carts/c1") == 200 && plain.status("/orders/carts/c1") == 200);
+
+        orders.put("/orders/carts/c1/tea", "{\"quantity\": 2}");
+
+        await().untilAsserted(() ->
+                assertThat(plain.get("/orders/carts/c1")).hasToString("[{\"item\":\"tea\",\"quantity\":2}]"));
+        assertThat(gateway.rows("SELECT name FROM sqlite_schema WHERE name = 'carts'"))
+                .isEmpty();
+    }
+
+    @Test
     void lostInstancesFailOnlyCallsWithoutRetryUntilDetected() throws Exception {
         AtomicBoolean go = new AtomicBoolean(true);
         ScheduledExecutorService clock = Executors.newScheduledThreadPool(2);

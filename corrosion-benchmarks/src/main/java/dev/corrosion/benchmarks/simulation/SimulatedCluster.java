@@ -34,8 +34,7 @@ final class SimulatedCluster {
     static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
     static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    /** Average time between two commits. */
-    static final long COMMIT_INTERVAL = 5 * MILLISECOND;
+    static final int COMMITS_PER_SECOND = 200;
 
     /** Maximum time until all nodes have noticed a crash or restart. */
     static final long NOTICED_AFTER = 8 * SECOND;
@@ -86,9 +85,13 @@ final class SimulatedCluster {
     private Topology present;
 
     SimulatedCluster(SimulateOptions options, BroadcastOptions broadcastOptions) {
+        this(options, broadcastOptions, WorldMap.load(options.regions()));
+    }
+
+    SimulatedCluster(SimulateOptions options, BroadcastOptions broadcastOptions, WorldMap map) {
         this.options = options;
         this.broadcastOptions = broadcastOptions;
-        this.map = WorldMap.load(options.regions());
+        this.map = map;
         this.random = new Random(options.seed());
         this.record = new DeliveryRecord(options.nodes());
         List<BroadcastPeer> places = new ArrayList<>();
@@ -117,7 +120,11 @@ final class SimulatedCluster {
 
     /** Runs the commits and faults, and continues until no messages are pending. */
     DeliveryRecord run() {
-        long load = options.changes() * COMMIT_INTERVAL;
+        return run(COMMITS_PER_SECOND);
+    }
+
+    DeliveryRecord run(int commitsPerSecond) {
+        long load = options.changes() * SECOND / commitsPerSecond;
         List<Node> victims = new ArrayList<>(nodes);
         Collections.shuffle(victims, random);
         for (int i = 0; i < options.crashes() + options.restarts(); i++) {
@@ -282,10 +289,24 @@ final class SimulatedCluster {
         return Optional.ofNullable(found);
     }
 
-    /** Returns a description of the number of nodes per region. */
-    String regions() {
+    /** Returns the number of nodes in each region of the map. */
+    int[] sizes() {
         int[] sizes = new int[map.size()];
         nodes.forEach(node -> sizes[node.region]++);
+        return sizes;
+    }
+
+    /** Returns the cluster of the database that the nodes of one region hold. */
+    SimulatedCluster regional(int region) {
+        int holders = sizes()[region];
+        SimulateOptions same = new SimulateOptions(
+                holders, options.regions(), options.loss(), 0, 0, options.seed(), holders, options.radius());
+        return new SimulatedCluster(same, broadcastOptions, map.only(region));
+    }
+
+    /** Returns a description of the number of nodes per region. */
+    String regions() {
+        int[] sizes = sizes();
         return map.size() + ", with " + Arrays.stream(sizes).min().orElse(0) + " to "
                 + Arrays.stream(sizes).max().orElse(0) + " nodes";
     }

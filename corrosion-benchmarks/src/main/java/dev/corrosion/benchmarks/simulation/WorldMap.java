@@ -90,6 +90,10 @@ final class WorldMap {
         return 2 * EARTH_RADIUS_KM * Math.asin(Math.sqrt(h));
     }
 
+    WorldMap only(int region) {
+        return new WorldMap(List.of(places.get(region)));
+    }
+
     int size() {
         return places.size();
     }

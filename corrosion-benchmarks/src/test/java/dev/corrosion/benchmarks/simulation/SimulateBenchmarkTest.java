@@ -44,6 +44,19 @@ class SimulateBenchmarkTest {
     }
 
     @Test
+    void trafficOfRegionalDatabaseFollowsItsWrites() {
+        SimulatedCluster global =
+                new SimulatedCluster(new SimulateOptions(1000, "19", 0, 0, 0, 1, 1, -1), BroadcastOptions.DEFAULT);
+
+        DeliveryRecord quiet = global.regional(0).run(10);
+        DeliveryRecord busy = global.regional(0).run(100);
+
+        assertThat(quiet.changes()).isEqualTo(global.sizes()[0]);
+        assertThat(quiet.undelivered().values()).containsOnly(0L);
+        assertThat(busy.bytesPerNodeAndSecond() / quiet.bytesPerNodeAndSecond()).isBetween(5.0, 11.0);
+    }
+
+    @Test
     void isDeterministic() {
         assertThat(report("--nodes", "60", "--loss", "0.05", "--seed", "7"))
                 .isEqualTo(report("--nodes", "60", "--loss", "0.05", "--seed", "7"))

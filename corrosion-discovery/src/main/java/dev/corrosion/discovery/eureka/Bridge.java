@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.eureka;
 
+import dev.corrosion.OverloadedException;
 import dev.corrosion.discovery.eureka.Instance.Name;
 import dev.corrosion.discovery.eureka.Instance.Status;
 import dev.corrosion.discovery.eureka.Registration.Origin;
@@ -40,7 +41,6 @@ final class Bridge {
     private final EurekaServers eureka;
     private final Registry registry;
     private final Listing listing;
-    private final Leases leases;
     private final InstantSource clock;
     private final Map<Name, Sent> sent = new HashMap<>();
     private final Set<String> warnings = new HashSet<>();
@@ -53,22 +53,21 @@ final class Bridge {
     /** Copies in Eureka that may have been left behind, as by an earlier run. */
     private final Set<Name> listedCopies = new HashSet<>();
 
-    Bridge(EurekaServers eureka, Registry registry, Listing listing, Leases leases, InstantSource clock) {
+    Bridge(EurekaServers eureka, Registry registry, Listing listing, InstantSource clock) {
         this.eureka = eureka;
         this.registry = registry;
         this.listing = listing;
-        this.leases = leases;
         this.clock = clock;
     }
 
     /** While Eureka does not answer, the copies of its instances stay. */
     void exchange(Catalog catalog) throws IOException {
-        List<Entry> ownCopies =
-                listing.select(entry -> entry.registration.origin() == Origin.COPY && registry.owns(entry.registration));
-        ownCopies.forEach(entry -> leases.renew(entry.name()));
         fetch();
         originals.values().forEach(instance -> copyIn(instance, catalog));
-        ownCopies.stream().map(Entry::name).filter(name -> !originals.containsKey(name)).forEach(this::removeCopy);
+        listing.select(entry -> entry.registration.origin() == Origin.COPY
+                        && registry.owns(entry.registration)
+                        && !originals.containsKey(entry.name()))
+                .forEach(entry -> removeCopy(entry.name()));
         copyOut();
     }
 
@@ -113,12 +112,17 @@ final class Bridge {
 
     private void copyIn(Instance original, Catalog catalog) {
         Entry listed = listing.find(original.name());
-        if (isOutdated(listed == null ? null : listed.registration, original, catalog)) {
+        if (!isOutdated(listed == null ? null : listed.registration, original, catalog)) {
+            return;
+        }
+        try {
             registry.edit(
                     original.name(),
                     rows -> isOutdated(rows.current(), original, catalog)
                             ? rows.put(original, Origin.COPY)
                             : registry.nothing());
+        } catch (OverloadedException e) {
+            warn("an instance from Eureka: " + e.getMessage());
         }
     }
 
@@ -147,13 +151,14 @@ final class Bridge {
         for (Name name : gone) {
             try {
                 // It may have restarted with the URL of Eureka, and replaced its copy.
-                if (InstanceFields.object(eureka.find(name), InstanceFields.METADATA).containsKey(COPY)) {
+                if (InstanceFields.object(eureka.find(name), InstanceFields.METADATA)
+                        .containsKey(COPY)) {
                     eureka.deregister(name);
                 }
+                sent.remove(name);
             } catch (IllegalArgumentException e) {
                 warn("the removal of " + name + " to Eureka: " + e.getMessage());
             }
-            sent.remove(name);
         }
         listedCopies.clear();
     }
@@ -184,10 +189,10 @@ final class Bridge {
             if (!same || !eureka.renew(copy.name())) {
                 eureka.register(copy);
             }
+            sent.put(copy.name(), new Sent(copy, clock.millis()));
         } catch (IllegalArgumentException e) {
             warn(copy.name() + " to Eureka: " + e.getMessage());
         }
-        sent.put(copy.name(), new Sent(copy, clock.millis()));
     }
 
     private void warn(String problem) {

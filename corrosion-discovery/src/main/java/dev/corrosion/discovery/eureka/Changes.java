@@ -53,7 +53,10 @@ final class Changes {
             case REMOVE_OVERRIDE ->
                 change(name, instance -> instance.withoutOverride(status(call, "UNKNOWN"), dirty(call)));
             case METADATA ->
-                change(name, instance -> InstanceFields.withinLimits(instance.withMetadata(InstanceFields.metadata(call.query()))));
+                change(
+                        name,
+                        instance -> InstanceFields.withinLimits(
+                                instance.withMetadata(InstanceFields.metadata(call.query()))));
             case DEREGISTER ->
                 registry.edit(name, rows -> rows.registered() == null ? unknown(name) : Optional.of(rows.remove()));
             default -> throw new IllegalStateException("not a change: " + route);
@@ -70,7 +73,8 @@ final class Changes {
             throw new IllegalArgumentException(
                     "Field app is " + instance.name().app() + ", but the path names " + app + "; they must be equal");
         }
-        return registry.edit(instance.name(), rows -> rows.put(instance.registeredOver(rows.registered()), Origin.CLIENT));
+        return registry.edit(
+                instance.name(), rows -> rows.put(instance.registeredOver(rows.registered()), Origin.CLIENT));
     }
 
     private Optional<WriteResult> heartbeat(Name name, long dirty) {
@@ -92,10 +96,11 @@ final class Changes {
         if (entry == null || entry.registration.origin() == Origin.CLIENT) {
             return Optional.empty();
         }
-        throw new IllegalArgumentException("Instance " + name
-                + (entry.registration.origin() == Origin.COPY
-                        ? " is a copy from the Eureka server; send the request there"
-                        : " was not registered through Eureka's API; use its /actuator/serviceregistry, or Consul's API"));
+        throw new IllegalArgumentException(
+                "Instance " + name
+                        + (entry.registration.origin() == Origin.COPY
+                                ? " is a copy from the Eureka server; send the request there"
+                                : " was not registered through Eureka's API; use its /actuator/serviceregistry, or Consul's API"));
     }
 
     private static long dirty(Call call) {

@@ -70,7 +70,8 @@ final class Document {
             if (app.equals(open)) {
                 parts.add(separator);
             } else {
-                parts.add((open == null ? "" : format.applicationEnd + format.separator) + format.applicationStart(app));
+                parts.add(
+                        (open == null ? "" : format.applicationEnd + format.separator) + format.applicationStart(app));
                 open = app;
             }
             parts.add(entry.encoded(format));
@@ -85,7 +86,8 @@ final class Document {
 
     ApiResponse response(boolean gzip) {
         Parts parts = gzip ? compressed : plain;
-        Map<String, String> headers = new HashMap<>(Map.of("content-type", format.mediaType, "cache-control", "no-store"));
+        Map<String, String> headers =
+                new HashMap<>(Map.of("content-type", format.mediaType, "cache-control", "no-store"));
         if (gzip) {
             headers.put("content-encoding", "gzip");
         }

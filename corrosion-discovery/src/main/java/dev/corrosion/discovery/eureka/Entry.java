@@ -2,7 +2,7 @@ package dev.corrosion.discovery.eureka;
 
 import dev.corrosion.discovery.eureka.Instance.Status;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
 
 /** An instance in the answers of this node, from one of its changes to the next. Thread-safe. */
 final class Entry {
@@ -23,7 +23,8 @@ final class Entry {
     /** Time of the change on a steady clock, in milliseconds. */
     final long changed;
 
-    private final AtomicReferenceArray<byte[]> encoded = new AtomicReferenceArray<>(Format.values().length);
+    private volatile byte @Nullable [] json;
+    private volatile byte @Nullable [] xml;
 
     Entry(Registration registration, Status status, Action action, long changed) {
         this.registration = registration;
@@ -37,16 +38,18 @@ final class Entry {
     }
 
     byte[] encoded(Format format) {
-        byte[] bytes = encoded.get(format.ordinal());
+        byte[] bytes = format == Format.JSON ? json : xml;
         if (bytes == null) {
             Instance instance = registration.instance();
+            Instance listed = instance.with(status, instance.override(), instance.dirty());
             bytes = format.instance(InstanceFields.listed(
-                            instance.with(status, instance.override(), instance.dirty()),
-                            registration.registered(),
-                            registration.updated(),
-                            action.name()))
+                            listed, registration.registered(), registration.updated(), action.name()))
                     .getBytes(StandardCharsets.UTF_8);
-            encoded.set(format.ordinal(), bytes);
+            if (format == Format.JSON) {
+                json = bytes;
+            } else {
+                xml = bytes;
+            }
         }
         return bytes;
     }

@@ -63,7 +63,8 @@ public final class EurekaApi implements ApiExtension, SmartLifecycle {
      * @param hasSeeds whether the node expects other members
      * @param bridgeUrls Eureka servers with which to exchange instances; empty for none
      */
-    public EurekaApi(Corrosion corrosion, LiveCatalog catalog, String namespace, boolean hasSeeds, List<URI> bridgeUrls) {
+    public EurekaApi(
+            Corrosion corrosion, LiveCatalog catalog, String namespace, boolean hasSeeds, List<URI> bridgeUrls) {
         this(corrosion, catalog, namespace, hasSeeds, bridgeUrls, SteadyClock.start());
     }
 
@@ -81,15 +82,14 @@ public final class EurekaApi implements ApiExtension, SmartLifecycle {
         Leases leases = new Leases(clock);
         Registry registry = new Registry(corrosion, namespace, leases, InstantSource.system());
         this.changes = new Changes(registry, listing, leases, InstantSource.system());
-        LeaseMonitor monitor =
-                new LeaseMonitor(registry, listing, leases, namespace, corrosion.actorId().toString());
+        LeaseMonitor monitor = new LeaseMonitor(registry, listing, leases, namespace, !bridgeUrls.isEmpty());
         RepeatedTask monitoring = new RepeatedTask(
                 "check the leases of Eureka's API",
                 () -> catalog.problem() == null ? monitor.check(catalog.current(), used) : LeaseMonitor.IDLE);
         if (bridgeUrls.isEmpty()) {
             this.tasks = List.of(monitoring);
         } else {
-            Bridge bridge = new Bridge(new EurekaServers(bridgeUrls), registry, listing, leases, clock);
+            Bridge bridge = new Bridge(new EurekaServers(bridgeUrls), registry, listing, clock);
             this.tasks = List.of(monitoring, new RepeatedTask("exchange instances with Eureka", () -> {
                 if (catalog.problem() == null) {
                     bridge.exchange(update(false));
@@ -189,7 +189,8 @@ public final class EurekaApi implements ApiExtension, SmartLifecycle {
                                 .filter(entries -> !entries.isEmpty())
                                 .map(entries -> Document.ofApplication(format, entries));
                     case INSTANCE ->
-                        Optional.ofNullable(listing.find(route.name())).map(entry -> Document.ofInstance(format, entry));
+                        Optional.ofNullable(listing.find(route.name()))
+                                .map(entry -> Document.ofInstance(format, entry));
                     case INSTANCE_BY_ID ->
                         listing.select(entry -> entry.name().id().equals(route.id())).stream()
                                 .findFirst()
@@ -219,7 +220,8 @@ public final class EurekaApi implements ApiExtension, SmartLifecycle {
                     .doFinally(signal -> waiting.release());
         });
         ApiResponse done = route.kind() == Route.Kind.REGISTER ? REGISTERED : OK;
-        return applied.flatMap(result -> result.map(write -> visible(write).thenReturn(done)).orElse(Mono.just(NOT_FOUND)))
+        return applied.flatMap(result ->
+                        result.map(write -> visible(write).thenReturn(done)).orElse(Mono.just(NOT_FOUND)))
                 .doOnError(e -> warn(route, e));
     }
 
@@ -231,7 +233,9 @@ public final class EurekaApi implements ApiExtension, SmartLifecycle {
     private void warn(Route route, Throwable refusal) {
         if (route.kind() == Route.Kind.REGISTER && clock.millis() >= nextWarning) {
             nextWarning = clock.millis() + WARNING_INTERVAL.toMillis();
-            log.warn("Refused a registration by Eureka's API: {}", printable(route.subject() + ": " + refusal.getMessage()));
+            log.warn(
+                    "Refused a registration by Eureka's API: {}",
+                    printable(route.subject() + ": " + refusal.getMessage()));
         }
     }
 

@@ -20,6 +20,7 @@ final class EurekaServers {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_BYTES = 16 << 20;
     private static final int NOT_FOUND = 404;
+    private static final Set<Integer> LISTED = Set.of(200);
 
     private final List<URI> urls;
     private int current;
@@ -31,7 +32,7 @@ final class EurekaServers {
 
     /** Returns the JSON of all instances. */
     byte[] list() throws IOException {
-        byte[] body = send("GET", "apps/", null, Set.of(200));
+        byte[] body = send("GET", "apps/", null, LISTED);
         return body == null ? new byte[0] : body;
     }
 
@@ -66,7 +67,7 @@ final class EurekaServers {
     /**
      * Returns the body of the answer, or null for status 404. Unlike {@code HttpClient}, this client limits the wait for a body.
      *
-     * @throws IllegalArgumentException if the server refuses this request as invalid
+     * @throws IllegalArgumentException if the server fails for this instance, while it may work for others
      */
     private byte @Nullable [] send(String method, String path, @Nullable String body, Set<Integer> expected)
             throws IOException {
@@ -83,7 +84,8 @@ final class EurekaServers {
             connection.setRequestProperty("Accept", Format.JSON.mediaType);
             if (url.getUserInfo() != null) {
                 byte[] credentials = url.getUserInfo().getBytes(StandardCharsets.UTF_8);
-                connection.setRequestProperty("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
+                connection.setRequestProperty(
+                        "Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
             }
             if (body != null) {
                 connection.setRequestProperty("Content-Type", Format.JSON.mediaType);
@@ -101,8 +103,8 @@ final class EurekaServers {
         int status = connection.getResponseCode();
         try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
             byte[] bytes = in == null ? new byte[0] : in.readNBytes(MAX_BYTES + 1);
-            if (status == 400) {
-                throw new IllegalArgumentException("Eureka refuses it with status 400");
+            if (status == 400 || (status == 500 && !expected.equals(LISTED))) {
+                throw new IllegalArgumentException("Eureka answers with status " + status);
             }
             if (!expected.contains(status)) {
                 throw new IOException("status " + status + "; check corrosion.discovery.eureka.bridge-urls");

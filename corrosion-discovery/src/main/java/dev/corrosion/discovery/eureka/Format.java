@@ -94,7 +94,8 @@ enum Format {
             case "application/json" -> JSON;
             case "application/xml", "text/xml" -> XML;
             default ->
-                throw new IllegalArgumentException("Send the body with Content-Type: application/json or application/xml");
+                throw new IllegalArgumentException(
+                        "Send the body with Content-Type: application/json or application/xml");
         };
     }
 

@@ -51,7 +51,8 @@ record Instance(
     /** An ID is unique only within its application, whose name is in upper case. */
     record Name(String app, String id) implements Comparable<Name> {
 
-        private static final Comparator<Name> ORDER = Comparator.comparing(Name::app).thenComparing(Name::id);
+        private static final Comparator<Name> ORDER =
+                Comparator.comparing(Name::app).thenComparing(Name::id);
 
         Name {
             app = app.toUpperCase(Locale.ROOT);

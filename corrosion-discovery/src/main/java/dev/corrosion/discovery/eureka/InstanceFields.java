@@ -100,7 +100,8 @@ final class InstanceFields {
         // Java's clients instantiate this class, so it is never the one that was registered.
         boolean amazon = instance.dataCenter().name().equals(DataCenter.AMAZON);
         String type = "com.netflix.appinfo." + (amazon ? "AmazonInfo" : "InstanceInfo$DefaultDataCenterInfo");
-        Map<String, Object> dataCenter = pair("@class", type, "name", instance.dataCenter().name());
+        Map<String, Object> dataCenter =
+                pair("@class", type, "name", instance.dataCenter().name());
         if (amazon) {
             dataCenter.put(METADATA, new TreeMap<>(instance.dataCenter().metadata()));
         }
@@ -175,8 +176,7 @@ final class InstanceFields {
             case DataCenter.AMAZON -> new DataCenter(name, metadata(object(fields, METADATA)));
             case "MyOwn" -> DataCenter.OWN;
             case "Netflix" -> new DataCenter(name, Map.of());
-            default ->
-                throw new IllegalArgumentException("Field dataCenterInfo.name must be MyOwn, Amazon or Netflix");
+            default -> throw new IllegalArgumentException("Field dataCenterInfo.name must be MyOwn, Amazon or Netflix");
         };
     }
 

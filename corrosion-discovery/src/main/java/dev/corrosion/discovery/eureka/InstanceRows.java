@@ -164,7 +164,8 @@ final class InstanceRows {
         if (text(row, "status_detail").endsWith(EXPIRED)) {
             return State.EXPIRED;
         }
-        return columns(instance).entrySet().stream().allMatch(column -> column.getValue().equals(row.get(column.getKey())))
+        return columns(instance).entrySet().stream()
+                        .allMatch(column -> column.getValue().equals(row.get(column.getKey())))
                 ? State.INTACT
                 : State.ALTERED;
     }

@@ -35,7 +35,7 @@ final class LeaseMonitor {
     private final Listing listing;
     private final Leases leases;
     private final String namespace;
-    private final String self;
+    private final boolean bridges;
 
     /** For the absent nodes that own instances, the time of the leases at which they were first missed. */
     private Map<String, Long> absentSince = Map.of();
@@ -43,12 +43,13 @@ final class LeaseMonitor {
     private List<List<Registration>> leased = List.of();
     private long revision;
 
-    LeaseMonitor(Registry registry, Listing listing, Leases leases, String namespace, String self) {
+    /** @param bridges whether this node runs a bridge, and so keeps its copies even while Eureka does not answer */
+    LeaseMonitor(Registry registry, Listing listing, Leases leases, String namespace, boolean bridges) {
         this.registry = registry;
         this.listing = listing;
         this.leases = leases;
         this.namespace = namespace;
-        this.self = self;
+        this.bridges = bridges;
     }
 
     /**
@@ -70,6 +71,9 @@ final class LeaseMonitor {
             for (Registration row : rows) {
                 if (registry.owns(row)) {
                     leases.assume(row.instance(), Registry.timeout(row.instance(), row.origin()));
+                    if (bridges && row.origin() == Registration.Origin.COPY) {
+                        leases.renew(row.name());
+                    }
                 } else if (row.state() != State.EXPIRED && !isPresent(catalog, row.node())) {
                     long since = absent.computeIfAbsent(
                             row.node(), node -> absentSince.getOrDefault(node, leases.time() + delay(catalog)));
@@ -82,10 +86,14 @@ final class LeaseMonitor {
         }
         absentSince = absent;
         if (registry.write(marks).version() > 0) {
-            log.warn("Took out {} instances of Eureka's API: their agent is absent, and no other one has received a heartbeat", marks.size());
+            log.warn(
+                    "Took out {} instances of Eureka's API: their agent is absent, and no other one has received a heartbeat",
+                    marks.size());
         }
         leases.expired().forEach(this::expire);
-        leased.stream().filter(this::needsRepair).forEach(rows -> repair(rows.get(0).name()));
+        leased.stream()
+                .filter(this::needsRepair)
+                .forEach(rows -> repair(rows.get(0).name()));
         return leased.isEmpty() ? IDLE : BUSY;
     }
 
@@ -103,7 +111,7 @@ final class LeaseMonitor {
     /** Lets nodes with lower IDs go first, so that few write the same. Not all of them need to serve Eureka's API. */
     private long delay(Catalog catalog) {
         long lower = catalog.nodes().keySet().stream()
-                .filter(id -> id.compareTo(self) < 0 && isPresent(catalog, id))
+                .filter(id -> id.compareTo(registry.self()) < 0 && isPresent(catalog, id))
                 .count();
         return IDLE.toMillis() * (Long.SIZE - Long.numberOfLeadingZeros(lower));
     }
@@ -112,13 +120,15 @@ final class LeaseMonitor {
     private Statement mark(Catalog catalog, Registration row) {
         Catalog.Node node = catalog.nodes().get(row.node());
         boolean mayBeCutOff = node == null
-                ? catalog.nodes().keySet().stream().noneMatch(id -> !id.equals(self) && isPresent(catalog, id))
+                ? catalog.nodes().keySet().stream()
+                        .noneMatch(id -> !id.equals(registry.self()) && isPresent(catalog, id))
                 : node.standing() == Standing.KEPT;
         return InstanceRows.expire(row.key(), mayBeCutOff && row.instance().status() == Instance.Status.UP);
     }
 
     private void expire(Name name) {
-        WriteResult result = registry.edit(name, rows -> leases.isExpired(name) ? rows.removeOwn() : registry.nothing());
+        WriteResult result =
+                registry.edit(name, rows -> leases.isExpired(name) ? rows.removeOwn() : registry.nothing());
         if (result.version() > 0) {
             log.info("Removed instance {}, since its lease has expired", name);
         }

@@ -100,7 +100,8 @@ final class Leases {
     synchronized List<Name> expired() {
         long now = time();
         return leases.entrySet().stream()
-                .filter(lease -> now - lease.getValue().renewed() > lease.getValue().timeout())
+                .filter(lease ->
+                        now - lease.getValue().renewed() > lease.getValue().timeout())
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -110,7 +111,10 @@ final class Leases {
     }
 
     private static long size(Instance instance) {
-        return Stream.of(instance.texts(), instance.metadata(), instance.dataCenter().metadata())
+        return Stream.of(
+                        instance.texts(),
+                        instance.metadata(),
+                        instance.dataCenter().metadata())
                 .flatMap(map -> map.entrySet().stream())
                 .mapToLong(entry -> entry.getKey().length() + entry.getValue().length())
                 .sum();

@@ -15,6 +15,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -48,7 +49,8 @@ final class Listing {
     record Kept(boolean delta, Format format) {}
 
     /** @param status null if it is not listed */
-    private record Candidate(Row row, Registration registration, @Nullable Status status) {}
+    private record Candidate(
+            Row row, Registration registration, @Nullable Status status) {}
 
     private final String namespace;
     private final InstantSource clock;
@@ -204,7 +206,8 @@ final class Listing {
             }
             // Removals come first, since JavaScript's client identifies instances by host and port.
             List<Entry> recent = changes.values().stream()
-                    .sorted(Comparator.<Entry, String>comparing(entry -> entry.name().app())
+                    .sorted(Comparator.<Entry, String>comparing(
+                                    entry -> entry.name().app())
                             .thenComparing(entry -> entry.action != Action.DELETED))
                     .toList();
             return Document.ofList(kind.format(), version, hash(all), recent);
@@ -240,14 +243,11 @@ final class Listing {
 
     /** Returns Eureka's hash code: the number of instances with each status, as in {@code DOWN_1_UP_5_}. */
     static String hash(Collection<Entry> all) {
-        int[] counts = new int[Status.values().length];
-        all.forEach(entry -> counts[entry.status.ordinal()]++);
+        Map<Status, Integer> counts = new EnumMap<>(Status.class);
+        all.forEach(entry -> counts.merge(entry.status, 1, Integer::sum));
         StringBuilder hash = new StringBuilder();
-        for (Status status : Status.values()) {
-            if (counts[status.ordinal()] > 0) {
-                hash.append(status).append('_').append(counts[status.ordinal()]).append('_');
-            }
-        }
+        counts.forEach(
+                (status, count) -> hash.append(status).append('_').append(count).append('_'));
         return hash.toString();
     }
 }

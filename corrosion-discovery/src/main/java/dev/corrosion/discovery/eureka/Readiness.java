@@ -50,8 +50,9 @@ final class Readiness {
         } else if (sync.copying()) {
             throw new OverloadedException("This node is copying the registry from other members");
         } else if ((reads || clock.millis() - started < WAIT_FOR_CLUSTER.toMillis()) && !hasRegistry()) {
-            throw new OverloadedException("This node has no registry, since it has not reached another member. Start one of"
-                    + " those in corrosion.cluster.bootstrap, or remove that property if this is the only node");
+            throw new OverloadedException(
+                    "This node has no registry, since it has not reached another member. Start one of"
+                            + " those in corrosion.cluster.bootstrap, or remove that property if this is the only node");
         }
     }
 

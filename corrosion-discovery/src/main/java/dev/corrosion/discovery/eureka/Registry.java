@@ -37,11 +37,15 @@ final class Registry {
         this.clock = clock;
     }
 
+    String self() {
+        return self;
+    }
+
     boolean owns(Registration row) {
         return row.node().equals(self);
     }
 
-    /** The lease of a copy is renewed by the bridge, not at the interval of its client. */
+    /** The lease of a copy does not depend on the heartbeats of its client. */
     static Duration timeout(Instance instance, Origin origin) {
         return (origin == Origin.COPY ? Instance.Lease.DEFAULT : instance.lease()).timeout();
     }
@@ -99,7 +103,8 @@ final class Registry {
                 long registered = row == null ? now : row.registered();
                 long updated = row == null ? now : Math.max(now, row.updated() + 1);
                 statements.addAll(InstanceRows.put(
-                        namespace, new Registration(instance, origin, State.INTACT, ownKey, self, registered, updated)));
+                        namespace,
+                        new Registration(instance, origin, State.INTACT, ownKey, self, registered, updated)));
             }
             WriteResult result = write(statements);
             leases.begin(instance, timeout(instance, origin), true);

@@ -47,15 +47,15 @@ record Route(Kind kind, String subject, String id) {
         String subject = parts[1] == null ? "" : parts[1];
         String rest = parts[2] == null ? "" : parts[2];
         return switch (parts[0]) {
-                    case "apps" -> ofApps(method, subject, rest);
-                    case "vips" -> read(method, Kind.VIP, subject, "");
-                    case "svips" -> read(method, Kind.SECURE_VIP, subject, "");
-                    case "instances" -> read(method, Kind.INSTANCE_BY_ID, "", rest.isEmpty() ? subject : subject + "/" + rest);
-                    case "peerreplication" ->
-                        throw ApiException.badRequest("An agent is no peer of a Eureka server; set"
-                                + " corrosion.discovery.eureka.bridge-urls instead");
-                    default -> throw ApiException.notFound("no such path: " + path);
-                };
+            case "apps" -> ofApps(method, subject, rest);
+            case "vips" -> read(method, Kind.VIP, subject, "");
+            case "svips" -> read(method, Kind.SECURE_VIP, subject, "");
+            case "instances" -> read(method, Kind.INSTANCE_BY_ID, "", rest.isEmpty() ? subject : subject + "/" + rest);
+            case "peerreplication" ->
+                throw ApiException.badRequest("An agent is no peer of a Eureka server; set"
+                        + " corrosion.discovery.eureka.bridge-urls instead");
+            default -> throw ApiException.notFound("no such path: " + path);
+        };
     }
 
     /** An ID may contain slashes. */
@@ -64,7 +64,8 @@ record Route(Kind kind, String subject, String id) {
             if (method.equals("POST") && !app.isEmpty()) {
                 return new Route(Kind.REGISTER, app, "");
             }
-            return read(method, app.isEmpty() ? Kind.ALL : app.equals("delta") ? Kind.DELTA : Kind.APPLICATION, app, "");
+            return read(
+                    method, app.isEmpty() ? Kind.ALL : app.equals("delta") ? Kind.DELTA : Kind.APPLICATION, app, "");
         }
         int slash = rest.lastIndexOf('/');
         String id = rest.substring(0, Math.max(0, slash));
@@ -78,7 +79,9 @@ record Route(Kind kind, String subject, String id) {
                     default -> new Route(Kind.HEARTBEAT, app, rest);
                 };
             case "DELETE" ->
-                last.equals("status") ? new Route(Kind.REMOVE_OVERRIDE, app, id) : new Route(Kind.DEREGISTER, app, rest);
+                last.equals("status")
+                        ? new Route(Kind.REMOVE_OVERRIDE, app, id)
+                        : new Route(Kind.DEREGISTER, app, rest);
             default -> throw ApiException.methodNotAllowed("GET, PUT, DELETE");
         };
     }

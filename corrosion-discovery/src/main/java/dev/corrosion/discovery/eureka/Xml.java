@@ -1,12 +1,12 @@
 package dev.corrosion.discovery.eureka;
 
-import java.util.stream.Collectors;
 import java.io.ByteArrayInputStream;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
@@ -90,7 +90,9 @@ final class Xml {
         } else {
             fields.forEach((key, text) -> {
                 if (key.toString().startsWith("@")) {
-                    text(text, out.append(' ').append(key.toString().substring(1)).append("=\""));
+                    text(
+                            text,
+                            out.append(' ').append(key.toString().substring(1)).append("=\""));
                     out.append('"');
                 }
             });
@@ -122,18 +124,26 @@ final class Xml {
     }
 
     private static String escape(String key) {
-        return key.isEmpty() ? "_" : NOT_IN_NAME.matcher(key).replaceAll(invalid -> switch (invalid.group()) {
-            case "_" -> "__";
-            case "$" -> "_-";
-            default -> invalid.group().chars().mapToObj(c -> "_." + HexFormat.of().toHexDigits((char) c)).collect(Collectors.joining());
-        });
+        return key.isEmpty()
+                ? "_"
+                : NOT_IN_NAME.matcher(key).replaceAll(invalid -> switch (invalid.group()) {
+                    case "_" -> "__";
+                    case "$" -> "_-";
+                    default ->
+                        invalid.group()
+                                .chars()
+                                .mapToObj(c -> "_." + HexFormat.of().toHexDigits((char) c))
+                                .collect(Collectors.joining());
+                });
     }
 
     private static String unescape(String name) {
-        return ESCAPE.matcher(name).replaceAll(escape -> Matcher.quoteReplacement(switch (escape.group()) {
-            case "__" -> "_";
-            case "_-" -> "$";
-            default -> String.valueOf((char) HexFormat.fromHexDigits(escape.group(1)));
-        }));
+        return ESCAPE.matcher(name)
+                .replaceAll(escape -> Matcher.quoteReplacement(
+                        switch (escape.group()) {
+                            case "__" -> "_";
+                            case "_-" -> "$";
+                            default -> String.valueOf((char) HexFormat.fromHexDigits(escape.group(1)));
+                        }));
     }
 }

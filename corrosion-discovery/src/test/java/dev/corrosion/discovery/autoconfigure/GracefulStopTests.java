@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullUnmarked;
@@ -92,11 +93,13 @@ class GracefulStopTests {
         await().until(() -> discovery.getInstances("orders").size() == 1);
         String uri = discovery.getInstances("orders").get(0).getUri() + "/slow";
 
+        // Since Java 25, the default executor has a single thread on two cores.
+        Executor ownThread = task -> new Thread(task).start();
         CompletableFuture<String> answer = CompletableFuture.supplyAsync(
-                () -> RestClient.create().get().uri(uri).retrieve().body(String.class));
+                () -> RestClient.create().get().uri(uri).retrieve().body(String.class), ownThread);
         await().until(() -> app.requestStarted.getCount() == 0);
 
-        CompletableFuture<Void> closed = CompletableFuture.runAsync(server::close);
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(server::close, ownThread);
 
         await().until(() -> discovery.getInstances("orders").isEmpty());
         assertThat(answer).isNotDone();

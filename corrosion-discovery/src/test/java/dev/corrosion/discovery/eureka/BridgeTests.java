@@ -17,14 +17,13 @@ class BridgeTests {
 
     private static final Map<String, ?> LONG_LEASE = Map.of("leaseInfo", Map.of("durationInSecs", 3600));
 
-    @TempDir
-    Path directory;
-
+    private Path directory;
     private TestEurekaNode eureka;
     private TestEurekaNode agent;
 
     @BeforeEach
-    void start() {
+    void start(@TempDir Path temporary) {
+        directory = temporary;
         eureka = new TestEurekaNode(directory.resolve("eureka"));
         agent = startAgent();
     }

@@ -42,7 +42,10 @@ final class Documents {
     }
 
     private static String identity(JsonNode json) {
-        return "[" + json.path("name").asString(json.path("instanceId").asString(json.path("hostName").asString(""))) + "]";
+        return "["
+                + json.path("name")
+                        .asString(json.path("instanceId")
+                                .asString(json.path("hostName").asString(""))) + "]";
     }
 
     private static void flatten(String parent, Element element, Map<String, String> values) {

@@ -40,13 +40,12 @@ class EurekaApiTests {
 
     private static final Map<String, String> XML = Map.of("Content-Type", "application/xml");
 
-    @TempDir
-    Path directory;
-
+    private Path directory;
     private TestEurekaNode agent;
 
     @BeforeEach
-    void start() {
+    void start(@TempDir Path temporary) {
+        directory = temporary;
         agent = new TestEurekaNode(directory);
     }
 
@@ -57,10 +56,13 @@ class EurekaApiTests {
 
     @Test
     void showsRegistrationsToOtherCallers() {
-        agent.register("SHOP", "a:orders:8443", Map.of(
-                "vipAddress", "orders,shop",
-                "securePort", Map.of("$", "8443", "@enabled", true),
-                "metadata", Map.of("zone", "north", "weight", "3", "rack", "7")));
+        agent.register(
+                "SHOP",
+                "a:orders:8443",
+                Map.of(
+                        "vipAddress", "orders,shop",
+                        "securePort", Map.of("$", "8443", "@enabled", true),
+                        "metadata", Map.of("zone", "north", "weight", "3", "rack", "7")));
         agent.register("SHOP", "starting", Map.of("vipAddress", "orders", "status", "STARTING"));
 
         try (CorrosionDiscovery discovery = new CorrosionDiscovery(agent.node, new LiveStreams())) {
@@ -68,7 +70,8 @@ class EurekaApiTests {
             ServiceInstance instance = discovery.instances("orders").get(0);
             assertThat(instance.getInstanceId()).isEqualTo("a:orders:8443");
             assertThat(instance.getUri()).hasToString("https://127.0.0.2:8443");
-            assertThat(instance.getMetadata()).isEqualTo(Map.of("zone", "north", "weight", "3", "rack", "7", "secure", "true"));
+            assertThat(instance.getMetadata())
+                    .isEqualTo(Map.of("zone", "north", "weight", "3", "rack", "7", "secure", "true"));
 
             agent.status("PUT", "apps/shop/a:orders:8443/status?value=OUT_OF_SERVICE");
             await().until(() -> discovery.instances("orders").isEmpty());
@@ -124,7 +127,8 @@ class EurekaApiTests {
             statement.execute("DELETE FROM machines");
             for (int i = 0; i < 4; i++) {
                 agent.pass(Duration.ofSeconds(30));
-                assertThat(agent.status("PUT", "apps/orders/a?status=UP&lastDirtyTimestamp=1000")).isEqualTo(200);
+                assertThat(agent.status("PUT", "apps/orders/a?status=UP&lastDirtyTimestamp=1000"))
+                        .isEqualTo(200);
             }
             holder.rollback();
         }
@@ -136,7 +140,8 @@ class EurekaApiTests {
     @Test
     void removesInstanceAtTheEndOfItsLeaseAndAnswersItsHeartbeatWithoutBody() {
         agent.register("orders", "usual", Map.of());
-        agent.register("orders", "tight", Map.of("leaseInfo", Map.of("renewalIntervalInSecs", 10, "durationInSecs", 10)));
+        agent.register(
+                "orders", "tight", Map.of("leaseInfo", Map.of("renewalIntervalInSecs", 10, "durationInSecs", 10)));
 
         agent.pass(Duration.ofSeconds(20));
         assertThat(agent.statuses()).containsOnlyKeys("usual", "tight");
@@ -175,36 +180,84 @@ class EurekaApiTests {
 
         agent.pass(Duration.ZERO);
 
-        assertThat(agent.node.query(Statement.of("SELECT port FROM healthy_instances")).get(0).getLong("port")).isEqualTo(8080);
+        assertThat(agent.node
+                        .query(Statement.of("SELECT port FROM healthy_instances"))
+                        .get(0)
+                        .getLong("port"))
+                .isEqualTo(8080);
     }
 
     @Test
     void keepsAnyMetadataAsText() throws Exception {
-        List<String> pieces = List.of("<", ">", "&", "\"", "'", "]]>", "\\", "/", ":", " ", "\r", "\n", "\0", "\u0001", "\uFFFF",
-                "é", "服", "🚀", "\u2028", "$", "@", "_", "-", ".", "1", "a", "xml", "metadata", "instance", "&amp;");
+        List<String> pieces = List.of(
+                "<",
+                ">",
+                "&",
+                "\"",
+                "'",
+                "]]>",
+                "\\",
+                "/",
+                ":",
+                " ",
+                "\r",
+                "\n",
+                "\0",
+                "\u0001",
+                "\uFFFF",
+                "é",
+                "服",
+                "🚀",
+                "\u2028",
+                "$",
+                "@",
+                "_",
+                "-",
+                ".",
+                "1",
+                "a",
+                "xml",
+                "metadata",
+                "instance",
+                "&amp;");
         Random random = new Random(1);
         for (int round = 0; round < 40; round++) {
-            Map<String, String> metadata = new HashMap<>(Map.of("$", "text", "@enabled", "attribute", "metadata", "nested"));
+            Map<String, String> metadata =
+                    new HashMap<>(Map.of("$", "text", "@enabled", "attribute", "metadata", "nested"));
             for (int i = 0; i < 8; i++) {
                 metadata.put(join(pieces, random), join(pieces, random));
             }
+            metadata.put("zone", join(pieces, random));
             String id = join(pieces, random).strip() + "i";
-            assertThat(agent.register("orders", id, Map.of("metadata", metadata)).statusCode()).isEqualTo(204);
+            Map<String, ?> fields = Map.of("metadata", metadata, "vipAddress", join(pieces, random), "hostName", id);
+            assertThat(agent.register("orders", id, fields).statusCode()).isEqualTo(204);
+            var versions = agent.node.status().versions();
+            agent.pass(Duration.ZERO);
+            assertThat(agent.node.status().versions())
+                    .as("a row that is intact is not written again")
+                    .isEqualTo(versions);
 
             JsonNode listed = agent.get("apps/orders").at("/application/instance/0");
             assertThat(listed.get("instanceId").asString()).isEqualTo(id);
             assertThat(listed.get("metadata")).isEqualTo(JSON.valueToTree(metadata));
             String xml = text(agent.send("GET", "apps/orders", "", Map.of()));
-            assertThat(Documents.flatten(xml).keySet()).filteredOn(path -> path.contains("]/metadata/")).hasSameSizeAs(metadata.keySet());
-            Map<?, ?> application = InstanceFields.object(Format.XML.read(xml.getBytes(StandardCharsets.UTF_8)), "application");
+            assertThat(Documents.flatten(xml).keySet())
+                    .filteredOn(path -> path.contains("]/metadata/"))
+                    .hasSameSizeAs(metadata.keySet());
+            Map<?, ?> application =
+                    InstanceFields.object(Format.XML.read(xml.getBytes(StandardCharsets.UTF_8)), "application");
             metadata.replaceAll((key, value) -> value.replaceAll("[\0\u0001\uFFFF]", "\uFFFD"));
-            assertThat(InstanceFields.read(InstanceFields.object(application, "instance"), 0).metadata()).isEqualTo(metadata);
+            assertThat(InstanceFields.read(InstanceFields.object(application, "instance"), 0)
+                            .metadata())
+                    .isEqualTo(metadata);
             agent.node.write(Statement.of("DELETE FROM services"));
         }
     }
 
     private static String join(List<String> pieces, Random random) {
-        return random.ints(1 + random.nextInt(4), 0, pieces.size()).mapToObj(pieces::get).collect(Collectors.joining());
+        return random.ints(1 + random.nextInt(4), 0, pieces.size())
+                .mapToObj(pieces::get)
+                .collect(Collectors.joining());
     }
 
     @Test
@@ -212,16 +265,22 @@ class EurekaApiTests {
         String json = JSON.writerWithDefaultPrettyPrinter()
                 .writeValueAsString(Map.of("instance", TestEurekaNode.instance("orders", "é", Map.of("port", 81))))
                 .replace("\n", "\r\n");
-        String xml = "<instance>\r\n <instanceId>é</instanceId><app>orders</app><hostName>a</hostName><ipAddr>127.0.0.2</ipAddr>"
-                + "<port>81</port><metadata class=\"java.util.Collections$EmptyMap\"/>\r\n"
-                + "<dataCenterInfo><name>MyOwn</name></dataCenterInfo></instance>";
+        String xml =
+                "<instance>\r\n <instanceId>é</instanceId><app>orders</app><hostName>a</hostName><ipAddr>127.0.0.2</ipAddr>"
+                        + "<port>81</port><metadata class=\"java.util.Collections$EmptyMap\"/>\r\n"
+                        + "<dataCenterInfo><name>MyOwn</name></dataCenterInfo></instance>";
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
             Map.of("application/json;charset=UTF-8", json, "text/xml", xml).forEach((type, body) -> {
-                HttpResponse<byte[]> answer =
-                        agent.send("POST", "v2/apps/orders", ("\uFEFF" + body).getBytes(charset), Map.of("Content-Type", type));
+                HttpResponse<byte[]> answer = agent.send(
+                        "POST", "v2/apps/orders", ("\uFEFF" + body).getBytes(charset), Map.of("Content-Type", type));
 
-                assertThat(answer.statusCode()).as("%s: %s", charset, text(answer)).isEqualTo(204);
-                assertThat(agent.get("/apps/orders/%C3%A9").at("/instance/port/$").asInt()).isEqualTo(81);
+                assertThat(answer.statusCode())
+                        .as("%s: %s", charset, text(answer))
+                        .isEqualTo(204);
+                assertThat(agent.get("/apps/orders/%C3%A9")
+                                .at("/instance/port/$")
+                                .asInt())
+                        .isEqualTo(81);
                 assertThat(agent.status("DELETE", "apps/orders/%C3%A9")).isEqualTo(200);
             });
         }
@@ -240,7 +299,8 @@ class EurekaApiTests {
                         "Field k must be a text", Map.of("metadata", Map.of("k", List.of())))
                 .forEach((reason, fields) -> refused(agent.register("orders", "a", fields), reason));
         Path file = Files.writeString(directory.resolve("entity"), "content");
-        String entity = "<!DOCTYPE instance [<!ENTITY e SYSTEM '" + file.toUri() + "'>]><instance><app>&e;</app></instance>";
+        String entity =
+                "<!DOCTYPE instance [<!ENTITY e SYSTEM '" + file.toUri() + "'>]><instance><app>&e;</app></instance>";
 
         refused(agent.send("POST", "apps/orders", entity, XML), "a DOCTYPE is not allowed");
         refused(agent.send("POST", "apps/orders", "<a>".repeat(10_000), XML), "nested more than");
@@ -260,9 +320,12 @@ class EurekaApiTests {
 
         assertThat(agent.send("GET", "apps", "", reader).statusCode()).isEqualTo(200);
         assertThat(agent.send("PUT", "apps/orders/a", "", reader).statusCode()).isEqualTo(403);
-        assertThat(agent.send("DELETE", "apps/orders/a", "", reader).statusCode()).isEqualTo(403);
+        assertThat(agent.send("DELETE", "apps/orders/a", "", reader).statusCode())
+                .isEqualTo(403);
         for (String wrong : List.of(TestEurekaNode.basic("wrong"), "Basic !", "Digest x")) {
-            assertThat(agent.send("GET", "apps", "", Map.of("Authorization", wrong)).statusCode()).isEqualTo(401);
+            assertThat(agent.send("GET", "apps", "", Map.of("Authorization", wrong))
+                            .statusCode())
+                    .isEqualTo(401);
         }
     }
 

@@ -31,8 +31,9 @@ class EurekaClusterTests {
 
     private final TestCluster cluster =
             TestCluster.of(3).schema(CatalogTables.SCHEMA.sql()).start();
-    private final List<TestEurekaNode> agents = new ArrayList<>(
-            cluster.nodes().stream().map(node -> new TestEurekaNode(node.corrosion())).toList());
+    private final List<TestEurekaNode> agents = new ArrayList<>(cluster.nodes().stream()
+            .map(node -> new TestEurekaNode(node.corrosion()))
+            .toList());
     private final TestEurekaNode first = agents.get(0);
     private final TestEurekaNode second = agents.get(1);
 
@@ -65,7 +66,10 @@ class EurekaClusterTests {
     }
 
     private static void awaitDown(TestEurekaNode agent, int nodes) {
-        await().until(() -> agent.node.query(Statement.of("SELECT 1 FROM corrosion_members WHERE state = 'DOWN'")).size() == nodes);
+        await().until(() -> agent.node
+                        .query(Statement.of("SELECT 1 FROM corrosion_members WHERE state = 'DOWN'"))
+                        .size()
+                == nodes);
     }
 
     @Test
@@ -77,7 +81,8 @@ class EurekaClusterTests {
         outliveLease(second, "a");
 
         settle();
-        assertThat(agents).allSatisfy(agent -> assertThat(agent.statuses()).containsExactly(entry("a", "OUT_OF_SERVICE")));
+        assertThat(agents)
+                .allSatisfy(agent -> assertThat(agent.statuses()).containsExactly(entry("a", "OUT_OF_SERVICE")));
         assertThat(first.node.query(Statement.of("SELECT 1 FROM services"))).hasSize(1);
         assertThat(agents.get(2).status("DELETE", "apps/orders/a")).isEqualTo(200);
         settle();
@@ -159,7 +164,8 @@ class EurekaClusterTests {
 
         assertThat(agents).allSatisfy(agent -> {
             assertThat(agent.statuses()).isEqualTo(Map.of("minority", "UP", "majority", "UP"));
-            assertThat(agent.node.query(Statement.of("SELECT 1 FROM services WHERE status = 'UP'"))).hasSize(2);
+            assertThat(agent.node.query(Statement.of("SELECT 1 FROM services WHERE status = 'UP'")))
+                    .hasSize(2);
         });
     }
 
@@ -189,9 +195,18 @@ class EurekaClusterTests {
             switch (random.nextInt(7)) {
                 case 0, 1, 2 -> {
                     model.put(id, random.nextInt(3) == 0 ? "DOWN" : "UP");
-                    agent.register("orders", id, Map.of(
-                            "status", model.get(id), "lastDirtyTimestamp", step, "port", step,
-                            "leaseInfo", Map.of("renewalIntervalInSecs", 1, "durationInSecs", 9)));
+                    agent.register(
+                            "orders",
+                            id,
+                            Map.of(
+                                    "status",
+                                    model.get(id),
+                                    "lastDirtyTimestamp",
+                                    step,
+                                    "port",
+                                    step,
+                                    "leaseInfo",
+                                    Map.of("renewalIntervalInSecs", 1, "durationInSecs", 9)));
                     renewed.put(id, seconds);
                 }
                 case 3, 4 -> {
@@ -208,7 +223,8 @@ class EurekaClusterTests {
                     agent.close();
                     agents.set(number, new TestEurekaNode(cluster.node(number).corrosion()));
                     String owner = cluster.node(number).corrosion().actorId().toString();
-                    for (var row : agent.node.query(Statement.of("SELECT instance_id FROM services WHERE node_id = ?", owner))) {
+                    for (var row : agent.node.query(
+                            Statement.of("SELECT instance_id FROM services WHERE node_id = ?", owner))) {
                         renewed.put(String.valueOf(row.get(0)).substring(0, 2), seconds);
                     }
                 }
@@ -221,7 +237,10 @@ class EurekaClusterTests {
 
             for (TestEurekaNode each : agents) {
                 assertThat(each.statuses()).as("seed %d, step %d", seed, step).isEqualTo(model);
-                assertThat(each.healthy()).isEqualTo(model.keySet().stream().filter(name -> "UP".equals(model.get(name))).toList());
+                assertThat(each.healthy())
+                        .isEqualTo(model.keySet().stream()
+                                .filter(name -> "UP".equals(model.get(name)))
+                                .toList());
             }
             if (random.nextInt(4) == 0) {
                 TestEurekaNode server = agents.get(random.nextInt(agents.size()));
@@ -264,8 +283,11 @@ class EurekaClusterTests {
             JsonNode delta = server.get("apps/delta").get("applications");
             apply(delta, view);
             Map<String, Long> counts = view.values().stream()
-                    .collect(Collectors.groupingBy(value -> value.replaceFirst(" .*", ""), TreeMap::new, Collectors.counting()));
-            String hash = counts.entrySet().stream().map(count -> count.getKey() + "_" + count.getValue() + "_").collect(Collectors.joining());
+                    .collect(Collectors.groupingBy(
+                            value -> value.replaceFirst(" .*", ""), TreeMap::new, Collectors.counting()));
+            String hash = counts.entrySet().stream()
+                    .map(count -> count.getKey() + "_" + count.getValue() + "_")
+                    .collect(Collectors.joining());
             if (hash.equals(delta.get("apps__hashcode").asString())) {
                 deltas++;
             } else {
@@ -280,11 +302,14 @@ class EurekaClusterTests {
         }
 
         private static void apply(JsonNode applications, Map<String, String> view) {
-            applications.get("application").forEach(application -> application.get("instance").forEach(instance -> view.compute(
-                    instance.get("instanceId").asString(),
-                    (id, before) -> instance.get("actionType").asString().equals("DELETED")
-                            ? null
-                            : instance.get("status").asString() + " " + instance.get("port"))));
+            applications.get("application").forEach(application -> application
+                    .get("instance")
+                    .forEach(instance -> view.compute(
+                            instance.get("instanceId").asString(),
+                            (id, before) ->
+                                    instance.get("actionType").asString().equals("DELETED")
+                                            ? null
+                                            : instance.get("status").asString() + " " + instance.get("port"))));
         }
     }
 }

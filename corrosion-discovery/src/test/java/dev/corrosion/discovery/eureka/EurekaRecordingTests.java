@@ -67,7 +67,8 @@ class EurekaRecordingTests {
                         .isEqualTo(step.get("status").asInt());
                 String recorded = step.get("answer").asString();
                 if (path.equals("apps/delta")) {
-                    assertThat(String.valueOf(view(text).get("/applications/apps__hashcode")).replace("\"", ""))
+                    assertThat(String.valueOf(view(text).get("/applications/apps__hashcode"))
+                                    .replace("\"", ""))
                             .as("%s", where)
                             .isEqualTo(recorded);
                 } else if (!recorded.isEmpty()) {
@@ -92,9 +93,12 @@ class EurekaRecordingTests {
         Map<String, String> values = Documents.flatten(document);
         values.keySet().removeIf(path -> IGNORED.matcher(path).matches());
         // Eureka leaves out an ID that the client has not given.
-        values.entrySet().removeIf(value -> value.getKey().endsWith("/instanceId") && value.getValue().contains("127.0.0.3"));
+        values.entrySet()
+                .removeIf(value -> value.getKey().endsWith("/instanceId")
+                        && value.getValue().contains("127.0.0.3"));
         // Eureka's XML of a single instance has DOWN for every other status than UP.
-        values.replaceAll((path, value) -> document.startsWith("<instance>") && path.endsWith("/status") && !value.equals("UP") ? "DOWN" : value);
+        values.replaceAll((path, value) ->
+                document.startsWith("<instance>") && path.endsWith("/status") && !value.equals("UP") ? "DOWN" : value);
         return values;
     }
 }

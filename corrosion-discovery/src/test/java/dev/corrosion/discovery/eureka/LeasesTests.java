@@ -31,6 +31,7 @@ class LeasesTests {
 
     private static Instance instance(int number, int metadata) {
         return InstanceFields.read(
-                TestEurekaNode.instance("orders", "i" + number, Map.of("metadata", Map.of("k", "v".repeat(metadata)))), 0);
+                TestEurekaNode.instance("orders", "i" + number, Map.of("metadata", Map.of("k", "v".repeat(metadata)))),
+                0);
     }
 }

@@ -85,20 +85,29 @@ final class TestEurekaNode implements AutoCloseable {
     /** Returns the fields of a registration as Spring's client sends it, with further ones. */
     static Map<String, Object> instance(String app, String id, Map<String, ?> more) {
         Map<String, Object> fields = new HashMap<>(Map.of(
-                "instanceId", id,
-                "app", app,
-                "vipAddress", app,
-                "hostName", "127.0.0.2",
-                "ipAddr", "127.0.0.2",
-                "port", Map.of("$", 8080, "@enabled", "true"),
-                "lastDirtyTimestamp", "1000",
-                "dataCenterInfo", Map.of("name", "MyOwn")));
+                "instanceId",
+                id,
+                "app",
+                app,
+                "vipAddress",
+                app,
+                "hostName",
+                "127.0.0.2",
+                "ipAddr",
+                "127.0.0.2",
+                "port",
+                Map.of("$", 8080, "@enabled", "true"),
+                "lastDirtyTimestamp",
+                "1000",
+                "dataCenterInfo",
+                Map.of("name", "MyOwn")));
         fields.putAll(more);
         return fields;
     }
 
     URI url() {
-        return URI.create("http://any:" + SECRET + "@127.0.0.1:" + server.address().getPort() + "/eureka");
+        return URI.create(
+                "http://any:" + SECRET + "@127.0.0.1:" + server.address().getPort() + "/eureka");
     }
 
     HttpResponse<byte[]> register(String app, String id, Map<String, ?> more) {
@@ -124,9 +133,12 @@ final class TestEurekaNode implements AutoCloseable {
         Map<String, String> statuses = new TreeMap<>();
         for (JsonNode application : get("apps").at("/applications/application")) {
             for (JsonNode instance : application.get("instance")) {
-                statuses.merge(instance.get("instanceId").asString(), instance.get("status").asString(), (one, two) -> {
-                    throw new AssertionError("listed twice: " + instance);
-                });
+                statuses.merge(
+                        instance.get("instanceId").asString(),
+                        instance.get("status").asString(),
+                        (one, two) -> {
+                            throw new AssertionError("listed twice: " + instance);
+                        });
             }
         }
         return statuses;
@@ -194,7 +206,9 @@ final class TestEurekaNode implements AutoCloseable {
                 .pollInterval(Duration.ofMillis(2))
                 .pollInSameThread()
                 .until(() -> catalog.problem() == null
-                        && new CatalogView(catalog.current()).instances("default").equals(tables.instances("default")));
+                        && new CatalogView(catalog.current())
+                                .instances("default")
+                                .equals(tables.instances("default")));
     }
 
     @Override
