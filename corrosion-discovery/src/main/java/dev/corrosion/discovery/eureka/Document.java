@@ -1,17 +1,20 @@
 package dev.corrosion.discovery.eureka;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.OverloadedException;
 import dev.corrosion.http.ApiResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.SoftReference;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -23,7 +26,12 @@ import reactor.core.publisher.Flux;
 final class Document {
 
     /** Bytes that are handed to the server at a time. */
-    private static final int CHUNK = 64 << 10;
+    private static final int CHUNK = 256 << 10;
+
+    /** Answers of several chunks that are being sent. The server copies each chunk into the direct memory of the process. */
+    private static final AtomicInteger SENDING = new AtomicInteger();
+
+    private static final int MAX_SENDING = 256;
 
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
@@ -112,7 +120,7 @@ final class Document {
     /** Bytes in many arrays, none of which is changed. */
     private static final class Parts {
 
-        private final List<byte[]> arrays = new ArrayList<>();
+        private final List<Chunk> chunks = new ArrayList<>(List.of(new Chunk()));
         private long length;
 
         void add(String text) {
@@ -125,34 +133,32 @@ final class Document {
                 throw new CorrosionException("The answer exceeds " + (MAX_BYTES >> 20)
                         + " MiB, an eighth of the heap; give this node more memory with -Xmx");
             }
-            arrays.add(bytes);
+            if (chunks.get(chunks.size() - 1).length >= CHUNK) {
+                chunks.add(new Chunk());
+            }
+            chunks.get(chunks.size() - 1).add(bytes);
         }
 
         ApiResponse.Body body() {
-            if (arrays.size() == 1 || length <= CHUNK) {
-                return new ApiResponse.Content(new Cursor().next());
+            if (chunks.size() == 1) {
+                return new ApiResponse.Content(chunks.get(0).bytes());
             }
+            if (SENDING.get() >= MAX_SENDING) {
+                throw new OverloadedException("Too many large answers wait for their clients to read them; try again");
+            }
+            Flux<byte[]> bytes = Flux.fromIterable(chunks).map(Chunk::bytes);
             return new ApiResponse.Stream(
-                    Flux.<byte[], Cursor>generate(Cursor::new, (cursor, sink) -> {
-                        sink.next(cursor.next());
-                        if (!cursor.hasNext()) {
-                            sink.complete();
-                        }
-                        return cursor;
-                    }),
-                    false);
+                    Flux.using(SENDING::incrementAndGet, count -> bytes, count -> SENDING.decrementAndGet()), false);
         }
 
         Parts compress() {
             Parts result = new Parts();
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            try (GZIPOutputStream gzip = new FastGzip(out)) {
-                for (Cursor cursor = new Cursor(); cursor.hasNext(); ) {
-                    gzip.write(cursor.next());
-                    if (out.size() >= CHUNK) {
-                        result.add(out.toByteArray());
-                        out.reset();
-                    }
+            try (GZIPOutputStream gzip = new GZIPOutputStream(out, 4096)) {
+                for (Chunk chunk : chunks) {
+                    gzip.write(chunk.join());
+                    result.add(out.toByteArray());
+                    out.reset();
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -160,42 +166,33 @@ final class Document {
             result.add(out.toByteArray());
             return result;
         }
-
-        /** Joins the arrays to chunks. */
-        private final class Cursor {
-
-            private int position;
-
-            boolean hasNext() {
-                return position < arrays.size();
-            }
-
-            byte[] next() {
-                int first = position;
-                int size = 0;
-                while (hasNext() && size <= CHUNK) {
-                    size += arrays.get(position++).length;
-                }
-                if (position == first + 1) {
-                    return arrays.get(first);
-                }
-                byte[] chunk = new byte[size];
-                int offset = 0;
-                for (byte[] array : arrays.subList(first, position)) {
-                    System.arraycopy(array, 0, chunk, offset, array.length);
-                    offset += array.length;
-                }
-                return chunk;
-            }
-        }
     }
 
-    /** A list is compressed again after each change, and the fastest level already shrinks it to a twentieth. */
-    private static final class FastGzip extends GZIPOutputStream {
+    /** Arrays that are sent together. Their copy is kept only while there is memory, since slow clients hold on to old documents. */
+    private static final class Chunk {
 
-        FastGzip(ByteArrayOutputStream out) throws IOException {
-            super(out, 4096);
-            def.setLevel(Deflater.BEST_SPEED);
+        private final List<byte[]> arrays = new ArrayList<>();
+        private int length;
+        private volatile SoftReference<byte[]> joined = new SoftReference<>(null);
+
+        void add(byte[] bytes) {
+            arrays.add(bytes);
+            length += bytes.length;
+        }
+
+        byte[] join() {
+            ByteBuffer all = ByteBuffer.allocate(length);
+            arrays.forEach(all::put);
+            return all.array();
+        }
+
+        byte[] bytes() {
+            byte[] bytes = joined.get();
+            if (bytes == null) {
+                bytes = join();
+                joined = new SoftReference<>(bytes);
+            }
+            return bytes;
         }
     }
 }

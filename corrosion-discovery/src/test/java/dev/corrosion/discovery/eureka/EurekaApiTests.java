@@ -334,7 +334,7 @@ class EurekaApiTests {
         agent.node.write(IntStream.range(0, 300)
                 .mapToObj(i -> ServiceRows.instance(agent.node, "service-" + i % 7, "i" + i, 80))
                 .toArray(Statement[]::new));
-        agent.node.write(Statement.of("UPDATE services SET metadata = json_object('k', hex(randomblob(500)))"));
+        agent.node.write(Statement.of("UPDATE services SET metadata = json_object('k', hex(randomblob(1500)))"));
         assertThat(agent.statuses()).hasSize(300);
 
         for (int i = 0; i < 2; i++) {
