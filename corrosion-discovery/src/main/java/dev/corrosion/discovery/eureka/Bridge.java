@@ -50,8 +50,8 @@ final class Bridge {
 
     private Map<Name, Instance> originals = Map.of();
 
-    /** Copies in Eureka that may have been left behind, as by an earlier run. */
-    private final Set<Name> listedCopies = new HashSet<>();
+    /** Copies in a new list of Eureka. An earlier run, or another bridge, may have left them behind or with another status. */
+    private final Map<Name, Status> listedCopies = new HashMap<>();
 
     Bridge(EurekaServers eureka, Registry registry, Listing listing, InstantSource clock) {
         this.eureka = eureka;
@@ -86,7 +86,7 @@ final class Bridge {
                 try {
                     Instance instance = InstanceFields.read(fields, 0);
                     if (instance.metadata().containsKey(COPY)) {
-                        listedCopies.add(instance.name());
+                        listedCopies.put(instance.name(), instance.status());
                     } else {
                         found.put(instance.name(), InstanceFields.withinLimits(instance));
                     }
@@ -143,7 +143,7 @@ final class Bridge {
 
     private void copyOut() throws IOException {
         Set<Name> gone = new HashSet<>(sent.keySet());
-        gone.addAll(listedCopies);
+        gone.addAll(listedCopies.keySet());
         for (Entry entry : listing.select(entry -> entry.registration.origin() != Origin.COPY)) {
             gone.remove(entry.name());
             keepRegistered(entry);
@@ -178,7 +178,7 @@ final class Bridge {
                         original.metadata())
                 .withMetadata(Map.of(COPY, "true"));
         Sent last = sent.get(copy.name());
-        boolean same = last != null && last.instance().equals(copy);
+        boolean same = last != null && last.instance().equals(copy) && listedCopies.getOrDefault(copy.name(), copy.status()) == copy.status();
         if (last != null && same && clock.millis() - last.time() < Instance.Lease.DEFAULT.renewal() * 1000L) {
             return;
         }

@@ -16,6 +16,9 @@ final class Readiness {
     /** Time after which such a node accepts registrations, as the first one. A Eureka server without peers waits as long. */
     static final Duration WAIT_FOR_CLUSTER = Duration.ofMinutes(5);
 
+    /** Time for which a node with the registry of an earlier run looks for a newer one. */
+    static final Duration WAIT_FOR_SYNC = Duration.ofSeconds(5);
+
     private final Corrosion corrosion;
     private final Listing listing;
     private final InstantSource clock;
@@ -53,6 +56,8 @@ final class Readiness {
             throw new OverloadedException(
                     "This node has no registry, since it has not reached another member. Start one of"
                             + " those in corrosion.cluster.bootstrap, or remove that property if this is the only node");
+        } else if (clock.millis() - started < WAIT_FOR_SYNC.toMillis()) {
+            throw new OverloadedException("This node has just started, and its registry may be out of date");
         }
     }
 

@@ -95,6 +95,16 @@ class BridgeTests {
     }
 
     @Test
+    void correctsCopyThatAnotherBridgeHasChanged() {
+        agent.register("orders", "a", Map.of());
+        assertBothList(Map.of("a", "UP"));
+
+        eureka.register("orders", "a", Map.of("status", "DOWN", "metadata", Map.of(Bridge.COPY, "true")));
+
+        assertBothList(Map.of("a", "UP"));
+    }
+
+    @Test
     void keepsCopiesWhileEurekaDoesNotAnswer() {
         eureka.register("orders", "old", Map.of());
         assertBothList(Map.of("old", "UP"));

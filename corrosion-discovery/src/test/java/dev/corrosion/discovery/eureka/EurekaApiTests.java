@@ -363,6 +363,12 @@ class EurekaApiTests {
             assertThat(agent.status("GET", "apps")).isEqualTo(503);
             assertThat(agent.register("orders", "a", Map.of()).statusCode()).isEqualTo(204);
             assertThat(agent.statuses()).containsOnlyKeys("a");
+
+            try (TestEurekaNode restarted = new TestEurekaNode(node, false, true, List.of())) {
+                assertThat(text(restarted.send("GET", "apps", "", Map.of()))).contains("may be out of date");
+                restarted.suspend(Readiness.WAIT_FOR_SYNC);
+                assertThat(restarted.statuses()).containsOnlyKeys("a");
+            }
         }
     }
 }
