@@ -213,12 +213,9 @@ final class NamedNode {
         await(
                 () -> {
                     NodeStatus status = global.status();
-                    boolean expectsMembers = !application.cluster().bootstrap().isEmpty()
-                            || !status.members().isEmpty()
-                            || status.versions().size() > 1;
                     boolean isFirst = !needsCluster
                             && status.members().stream().noneMatch(Member::isPresent)
-                            && (!expectsMembers
+                            && (!expectsMembers(status)
                                     || status.startedAt().plus(SEARCH).isBefore(Instant.now()));
                     return status.unavailable().isEmpty()
                             && (status.activity().sync().synced() || isFirst);
@@ -233,8 +230,23 @@ final class NamedNode {
                         "Check corrosion.cluster.bootstrap and corrosion.security, or increase corrosion.readiness.timeout."));
     }
 
+    private boolean expectsMembers(NodeStatus status) {
+        return !application.cluster().bootstrap().isEmpty()
+                || !status.members().isEmpty()
+                || status.versions().size() > 1;
+    }
+
     /** Instances of an application have the same node name by default. Those without a named database use the global one. */
     private void awaitFormerWriters() {
+        await(
+                () -> !expectsMembers(global.status())
+                        || global.status().activity().sync().synced(),
+                global,
+                () -> new NamedDatabaseException(
+                        name,
+                        "cannot take over tables while this node reaches no other member, since those that were stopped later may"
+                                + " have further writes",
+                        "Start the other instances as well, with their data directories."));
         Supplier<List<String>> writers = () -> {
             Set<String> holding =
                     global.query(Statement.of("SELECT DISTINCT node FROM " + DatabaseNames.HOLDERS)).stream()
@@ -322,8 +334,11 @@ final class NamedNode {
     }
 
     private String laterWarning(String table) {
-        return "the table " + table + " of the global database was written after its move, and the database " + name
-                + " lacks these writes: stop the writer, and copy the rows with corrosion export and import";
+        return "the table " + table
+                + " of the global database was written after its move, or on a node that was absent, and the database "
+                + name
+                + " lacks these writes: stop the writer, compare both with corrosion export, repeat the missing writes and deletes,"
+                + " and remove corrosion.database.existing-tables";
     }
 
     private List<String> warnings() {

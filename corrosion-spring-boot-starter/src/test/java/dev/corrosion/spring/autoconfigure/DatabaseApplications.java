@@ -29,6 +29,7 @@ final class DatabaseApplications implements AutoCloseable {
 
     private final Path directory;
     private final List<ConfigurableApplicationContext> started = new CopyOnWriteArrayList<>();
+    private final int seedPort;
     final Corrosion bystander;
 
     DatabaseApplications(Path directory) {
@@ -37,6 +38,7 @@ final class DatabaseApplications implements AutoCloseable {
                 .database(directory.resolve("bystander/corrosion.db"))
                 .port(0)
                 .build());
+        this.seedPort = bystander.status().address().getPort();
     }
 
     /** @param instance the name of the application, a dash, and anything that tells its instances apart */
@@ -54,8 +56,7 @@ final class DatabaseApplications implements AutoCloseable {
                         "corrosion.readiness.timeout=2m",
                         "corrosion.cluster.port=0",
                         "corrosion.cluster.sync-interval=500ms",
-                        "corrosion.cluster.bootstrap=127.0.0.1:"
-                                + bystander.status().address().getPort())
+                        "corrosion.cluster.bootstrap=127.0.0.1:" + seedPort)
                 .and(properties)
                 .applyTo(context);
         context.registerBean(CorrosionSchema.class, () -> new CorrosionSchema("tables", schema));

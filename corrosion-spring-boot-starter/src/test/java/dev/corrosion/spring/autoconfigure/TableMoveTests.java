@@ -165,6 +165,31 @@ class TableMoveTests {
     }
 
     @Test
+    @Tag("long")
+    void doesNotMoveFromCopyThatMayLackTheLastWrites() {
+        ConfigurableApplicationContext first = cluster.start("shop-1", ORDERS);
+        ConfigurableApplicationContext last = cluster.start("shop-2", ORDERS);
+        write(last, "INSERT INTO orders VALUES (1, 'deleted', NULL)");
+        await().until(() -> !items(first).isEmpty());
+        first.close();
+        write(last, "DELETE FROM orders");
+        write(last, "INSERT INTO orders VALUES (2, 'late', NULL)");
+        last.close();
+        cluster.bystander.close();
+
+        assertThat(refusal(() -> cluster.start("shop-1", ORDERS, SHOP, MOVE, "corrosion.readiness.timeout=7s")))
+                .contains("reaches no other member", "Start the other instances");
+
+        String seed = "corrosion.cluster.bootstrap=127.0.0.1:"
+                + own(cluster.start("other-1", "", "corrosion.cluster.bootstrap="))
+                        .status()
+                        .address()
+                        .getPort();
+        cluster.start("shop-2", ORDERS, seed, SHOP, MOVE);
+        assertThat(items(cluster.start("shop-1", ORDERS, seed, SHOP, MOVE))).containsExactly("late");
+    }
+
+    @Test
     void destructiveSchemaDoesNotDeleteTheSource() {
         String alone = "corrosion.cluster.bootstrap=";
         String destructive = "corrosion.schema.allow-destructive=true";
