@@ -115,7 +115,8 @@ public final class CatalogTables {
                     s.node_started, s.host, s.port, s.secure, s.scheme, s.zone, s.version, s.weight, s.tags, s.metadata,
                     s.source, s.status, s.status_detail, s.registered_at, s.updated_at,
                     typeof(s.port) = 'integer' AND s.port BETWEEN 1 AND 65535 AND typeof(s.host) = 'text'
-                        AND s.host <> '' AND s.host NOT GLOB '*[^]A-Za-z0-9._:%%[-]*' AS callable,
+                        AND s.host <> '' AND instr(s.host, char(0)) = 0
+                        AND s.host NOT GLOB '*[^]A-Za-z0-9._:%%[-]*' AS callable,
                     CASE
                     WHEN NOT %2$s THEN 'OUT'
                     WHEN EXISTS (SELECT 1 FROM checks c

@@ -149,7 +149,7 @@ public final class RandomCatalogHistory {
                 occasionally() ? "unknown-node" : node.actorId().toString(),
                 occasionally() ? anyOf(started + 1, started - 1, "soon", started - 0.5) : started,
                 occasionally()
-                        ? anyOf("", "no host", new byte[] {65}, "x/y")
+                        ? anyOf("", "no host", new byte[] {65}, "x/y", "a\0b")
                         : anyOf("10.0.0.1", "a-b_c.example", "fd00::1"),
                 occasionally() ? anyOf(0, 65536, -1, "web", 80.5) : anyOf(80, 65535),
                 occasionally() ? "OUT_OF_SERVICE" : "UP",

@@ -51,7 +51,7 @@ final class Bridge {
     private Map<Name, Instance> originals = Map.of();
 
     /** Copies in a new list of Eureka. An earlier run, or another bridge, may have left them behind or with another status. */
-    private final Map<Name, Status> listedCopies = new HashMap<>();
+    private final Map<Name, Instance> listedCopies = new HashMap<>();
 
     Bridge(EurekaServers eureka, Registry registry, Listing listing, InstantSource clock) {
         this.eureka = eureka;
@@ -86,7 +86,7 @@ final class Bridge {
                 try {
                     Instance instance = InstanceFields.read(fields, 0);
                     if (instance.metadata().containsKey(COPY)) {
-                        listedCopies.put(instance.name(), instance.status());
+                        listedCopies.put(instance.name(), instance);
                     } else {
                         found.put(instance.name(), InstanceFields.withinLimits(instance));
                     }
@@ -177,14 +177,18 @@ final class Bridge {
                         original.dataCenter(),
                         original.metadata())
                 .withMetadata(Map.of(COPY, "true"));
+        Instance listed = listedCopies.getOrDefault(copy.name(), copy);
         Sent last = sent.get(copy.name());
-        boolean same = last != null && last.instance().equals(copy) && listedCopies.getOrDefault(copy.name(), copy.status()) == copy.status();
+        boolean same = last != null && last.instance().equals(copy) && listed.status() == copy.status();
         if (last != null && same && clock.millis() - last.time() < Instance.Lease.DEFAULT.renewal() * 1000L) {
             return;
         }
         try {
             if (copy.name().id().contains("/")) {
                 throw new IllegalArgumentException("Eureka could not remove an instance whose ID has a slash");
+            }
+            if (listed.override() != null) {
+                eureka.removeOverride(copy); // it outlasts the process for which it was set, if that was killed
             }
             if (!same || !eureka.renew(copy.name())) {
                 eureka.register(copy);

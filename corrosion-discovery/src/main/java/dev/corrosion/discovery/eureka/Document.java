@@ -35,6 +35,9 @@ final class Document {
 
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
+    /** Size up to which the chunks of an answer are kept, and not joined again for each client. */
+    private static final long MAX_KEPT_BYTES = MAX_BYTES / 8;
+
     private final Format format;
     private final Consumer<Parts> content;
     private volatile @Nullable Parts plain;
@@ -146,7 +149,7 @@ final class Document {
             if (SENDING.get() >= MAX_SENDING) {
                 throw new OverloadedException("Too many large answers wait for their clients to read them; try again");
             }
-            Flux<byte[]> bytes = Flux.fromIterable(chunks).map(Chunk::bytes);
+            Flux<byte[]> bytes = Flux.fromIterable(chunks).map(length <= MAX_KEPT_BYTES ? Chunk::bytes : Chunk::join);
             return new ApiResponse.Stream(
                     Flux.using(SENDING::incrementAndGet, count -> bytes, count -> SENDING.decrementAndGet()), false);
         }

@@ -77,15 +77,15 @@ public final class EurekaApi implements ApiExtension, SmartLifecycle {
             InstantSource clock) {
         this.catalog = catalog;
         this.clock = clock;
-        this.listing = new Listing(namespace, clock);
+        this.listing = new Listing(namespace, clock, Runtime.getRuntime().maxMemory());
         this.readiness = new Readiness(corrosion, listing, hasSeeds, clock);
         Leases leases = new Leases(clock);
-        Registry registry = new Registry(corrosion, namespace, leases, InstantSource.system());
+        Registry registry = new Registry(corrosion, namespace, leases, listing, InstantSource.system());
         this.changes = new Changes(registry, listing, leases, InstantSource.system());
         LeaseMonitor monitor = new LeaseMonitor(registry, listing, leases, namespace, !bridgeUrls.isEmpty());
         RepeatedTask monitoring = new RepeatedTask(
                 "check the leases of Eureka's API",
-                () -> catalog.problem() == null ? monitor.check(catalog.current(), used) : LeaseMonitor.IDLE);
+                () -> catalog.problem() == null ? monitor.check(catalog.current(), used) : monitor.pause());
         if (bridgeUrls.isEmpty()) {
             this.tasks = List.of(monitoring);
         } else {
@@ -189,7 +189,9 @@ public final class EurekaApi implements ApiExtension, SmartLifecycle {
                                 .filter(entries -> !entries.isEmpty())
                                 .map(entries -> Document.ofApplication(format, entries));
                     case INSTANCE ->
-                        Optional.ofNullable(listing.find(route.name()))
+                        listing.application(route.subject()).stream()
+                                .filter(entry -> entry.name().equals(route.name()))
+                                .findFirst()
                                 .map(entry -> Document.ofInstance(format, entry));
                     case INSTANCE_BY_ID ->
                         listing.select(entry -> entry.name().id().equals(route.id())).stream()

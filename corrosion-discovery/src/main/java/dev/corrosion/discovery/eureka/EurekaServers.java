@@ -52,6 +52,10 @@ final class EurekaServers {
         return send("PUT", path(name), "", Set.of(200, NOT_FOUND)) != null;
     }
 
+    void removeOverride(Instance instance) throws IOException {
+        send("DELETE", path(instance.name()) + "/status?value=" + instance.status(), null, Set.of(200, NOT_FOUND));
+    }
+
     void deregister(Name name) throws IOException {
         send("DELETE", path(name), null, Set.of(200, NOT_FOUND));
     }

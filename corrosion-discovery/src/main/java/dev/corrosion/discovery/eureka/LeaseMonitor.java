@@ -24,7 +24,7 @@ final class LeaseMonitor {
     /** Time between two checks while there are leases. */
     private static final Duration BUSY = Duration.ofMillis(250);
 
-    static final Duration IDLE = Duration.ofSeconds(1);
+    private static final Duration IDLE = Duration.ofSeconds(1);
 
     /** Rows that one transaction marks. */
     private static final int MAX_MARKED = 250;
@@ -95,6 +95,14 @@ final class LeaseMonitor {
                 .filter(this::needsRepair)
                 .forEach(rows -> repair(rows.get(0).name()));
         return leased.isEmpty() ? IDLE : BUSY;
+    }
+
+    /** Takes the place of a check while the catalogue is not being updated. */
+    Duration pause() {
+        listing.clear();
+        leased = List.of();
+        revision = 0;
+        return IDLE;
     }
 
     private boolean hasLeases(Catalog catalog) {

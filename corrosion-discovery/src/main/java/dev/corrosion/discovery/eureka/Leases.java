@@ -23,8 +23,8 @@ final class Leases {
     /** The most time that passes between two ticks. */
     static final Duration MAX_STEP = Duration.ofSeconds(2);
 
-    /** @param confirmed whether a request has renewed it; if not, it is only assumed after a restart */
-    private record Lease(long renewed, long timeout, boolean confirmed, long size) {}
+    /** @param confirmedUntil by the clock, which also runs without ticks; in the past if the lease is only assumed */
+    private record Lease(long renewed, long timeout, long confirmedUntil, long size) {}
 
     private final InstantSource clock;
     private final Map<Name, Lease> leases = new HashMap<>();
@@ -59,7 +59,8 @@ final class Leases {
 
     synchronized void begin(Instance instance, Duration timeout, boolean confirmed) {
         end(instance.name());
-        Lease lease = new Lease(time(), timeout.toMillis(), confirmed, size(instance));
+        Lease lease = new Lease(
+                time(), timeout.toMillis(), confirmed ? clock.millis() + timeout.toMillis() : 0, size(instance));
         leases.put(instance.name(), lease);
         size += lease.size();
     }
@@ -77,7 +78,7 @@ final class Leases {
         if (lease == null || isExpired(lease)) {
             return false;
         }
-        leases.put(name, new Lease(time(), lease.timeout(), true, lease.size()));
+        leases.put(name, new Lease(time(), lease.timeout(), clock.millis() + lease.timeout(), lease.size()));
         return true;
     }
 
@@ -89,7 +90,7 @@ final class Leases {
     /** Returns whether the instance has shown within its timeout that it is running. */
     synchronized boolean isConfirmed(Name name) {
         Lease lease = leases.get(name);
-        return lease != null && lease.confirmed() && !isExpired(lease);
+        return lease != null && clock.millis() <= lease.confirmedUntil();
     }
 
     synchronized boolean isExpired(Name name) {

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.eureka;
 
+import dev.corrosion.OverloadedException;
 import dev.corrosion.Row;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.eureka.Entry.Action;
@@ -45,6 +46,9 @@ final class Listing {
     /** Changes beyond the number of instances. Clients that miss removals notice it by the hash code. */
     private static final int MAX_REMOVALS = 10_000;
 
+    /** Heap for each instance: twice what it takes, since the catalogue is read again beside the old one after a failure. */
+    private static final long HEAP_PER_INSTANCE = 16 << 10;
+
     /** The two answers that all clients ask for, which are kept. */
     record Kept(boolean delta, Format format) {}
 
@@ -54,6 +58,7 @@ final class Listing {
 
     private final String namespace;
     private final InstantSource clock;
+    private final long heap;
     private final NavigableMap<Name, Entry> entries = new ConcurrentSkipListMap<>();
     private final Map<Kept, Document> documents = new ConcurrentHashMap<>();
     private volatile Catalog catalog = Catalog.EMPTY;
@@ -69,7 +74,9 @@ final class Listing {
     /** Python's client ignores a delta with the version of the last one, which may be from another server. */
     private long version;
 
-    Listing(String namespace, InstantSource clock) {
+    /** @param heap maximum size of the heap, in bytes */
+    Listing(String namespace, InstantSource clock, long heap) {
+        this.heap = heap;
         this.namespace = namespace;
         this.clock = clock;
     }
@@ -77,6 +84,20 @@ final class Listing {
     /** Returns whether this has been updated to a snapshot, or to a later one. Does not block. */
     boolean isAt(Catalog snapshot) {
         return catalog.revision() >= snapshot.revision();
+    }
+
+    /** @throws OverloadedException if a further instance could exhaust the heap, of this node and of others like it */
+    void requireRoom() {
+        if (entries.size() >= heap / HEAP_PER_INSTANCE) {
+            throw new OverloadedException("The registry has reached the " + heap / HEAP_PER_INSTANCE
+                    + " instances that fit into the heap of this node; give all agents more memory with -Xmx");
+        }
+    }
+
+    /** Frees the memory, so that a catalogue that has failed for lack of it can be read again. */
+    synchronized void clear() {
+        catalog = Catalog.EMPTY;
+        List.of(entries, documents, byService, byName, changes).forEach(Map::clear);
     }
 
     synchronized void update(Catalog snapshot) {
@@ -199,6 +220,7 @@ final class Listing {
     }
 
     synchronized Document document(Kept kind) {
+        requireUpdated();
         return documents.computeIfAbsent(kind, same -> {
             List<Entry> all = List.copyOf(entries.values());
             if (!kind.delta()) {
@@ -216,14 +238,23 @@ final class Listing {
 
     /** Returns the instances that meet a condition, sorted by name. */
     synchronized List<Entry> select(Predicate<Entry> condition) {
+        requireUpdated();
         return entries.values().stream().filter(condition).toList();
     }
 
     synchronized List<Entry> application(String app) {
+        requireUpdated();
         Name first = new Name(app, "");
         return entries.tailMap(first).values().stream()
                 .takeWhile(entry -> entry.name().app().equals(first.app()))
                 .toList();
+    }
+
+    /** The listing may have been cleared since a request has updated it. */
+    private void requireUpdated() {
+        if (catalog.revision() == 0) {
+            throw new OverloadedException("The service catalogue is being read again");
+        }
     }
 
     /** Returns the rows of each instance that has a lease, listed or not; the row that counts is the first. */

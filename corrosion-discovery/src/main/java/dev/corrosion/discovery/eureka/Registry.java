@@ -26,10 +26,12 @@ final class Registry {
     private final String namespace;
     private final String self;
     private final Leases leases;
+    private final Listing listing;
     private final InstantSource clock;
     private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
-    Registry(Corrosion corrosion, String namespace, Leases leases, InstantSource clock) {
+    Registry(Corrosion corrosion, String namespace, Leases leases, Listing listing, InstantSource clock) {
+        this.listing = listing;
         this.corrosion = corrosion;
         this.namespace = namespace;
         this.self = corrosion.actorId().toString();
@@ -88,6 +90,9 @@ final class Registry {
         /** Makes a row of this node the only one, and renews its lease. Writes nothing if the rows are as they should be. */
         WriteResult put(Instance instance, Origin origin) {
             leases.requireRoom(instance);
+            if (all.isEmpty()) {
+                listing.requireRoom();
+            }
             List<Statement> statements = new ArrayList<>();
             all.stream()
                     .filter(row -> !row.key().equals(ownKey))

@@ -212,7 +212,8 @@ public final class LiveCatalog implements AutoCloseable {
         } else {
             log.warn(
                     "Failed to follow changes of the service catalogue; until a retry succeeds, discovery clients and DNS use the"
-                            + " last snapshot, and lookups by HTTP get status 503",
+                            + " last snapshot, and lookups by HTTP get status 503: {}",
+                    cause.getMessage(),
                     cause);
             warned = true;
         }

@@ -95,12 +95,14 @@ class BridgeTests {
     }
 
     @Test
-    void correctsCopyThatAnotherBridgeHasChanged() {
+    void correctsCopyThatWasChangedInEureka() {
         agent.register("orders", "a", Map.of());
         assertBothList(Map.of("a", "UP"));
 
         eureka.register("orders", "a", Map.of("status", "DOWN", "metadata", Map.of(Bridge.COPY, "true")));
+        assertBothList(Map.of("a", "UP"));
 
+        eureka.status("PUT", "apps/orders/a/status?value=OUT_OF_SERVICE");
         assertBothList(Map.of("a", "UP"));
     }
 

@@ -3,13 +3,17 @@ package dev.corrosion.discovery.eureka;
 import static dev.corrosion.discovery.eureka.TestEurekaNode.JSON;
 import static dev.corrosion.discovery.eureka.TestEurekaNode.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.OverloadedException;
+import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.ServiceRows;
+import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.spring.LiveStreams;
 import java.io.ByteArrayInputStream;
 import java.net.DatagramSocket;
@@ -21,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +57,10 @@ class EurekaApiTests {
     @AfterEach
     void stop() {
         agent.close();
+    }
+
+    private List<Row> writes() {
+        return agent.node.query(Statement.of("SELECT max(db_version) FROM corrosion_changes"));
     }
 
     @Test
@@ -118,7 +127,7 @@ class EurekaApiTests {
     @Test
     void writesNothingForHeartbeatsAndAnswersThemWhileTheWriterIsHeld() throws Exception {
         agent.register("orders", "a", Map.of());
-        var versions = agent.node.status().versions();
+        List<Row> written = writes();
         assertThat(agent.register("orders", "a", Map.of()).statusCode()).isEqualTo(204);
 
         try (Connection holder = agent.node.dataSource().getConnection();
@@ -134,7 +143,7 @@ class EurekaApiTests {
         }
 
         assertThat(agent.statuses()).containsExactly(entry("a", "UP"));
-        assertThat(agent.node.status().versions()).isEqualTo(versions);
+        assertThat(writes()).isEqualTo(written);
     }
 
     @Test
@@ -171,6 +180,22 @@ class EurekaApiTests {
         agent.pass(Duration.ofSeconds(60));
 
         assertThat(agent.healthy()).containsExactly("running");
+    }
+
+    @Test
+    void doesNotBringBackInstanceThatOthersHaveTakenOutDuringSuspension() {
+        agent.register("orders", "dead", Map.of());
+        agent.suspend(Duration.ofSeconds(100));
+        agent.node.write(InstanceRows.expire(
+                InstanceRows.key(
+                        "default",
+                        new Instance.Name("orders", "dead"),
+                        agent.node.actorId().toString()),
+                false));
+
+        agent.pass(Duration.ofSeconds(2));
+
+        assertThat(agent.statuses()).isEmpty();
     }
 
     @Test
@@ -231,11 +256,9 @@ class EurekaApiTests {
             String id = join(pieces, random).strip() + "i";
             Map<String, ?> fields = Map.of("metadata", metadata, "vipAddress", join(pieces, random), "hostName", id);
             assertThat(agent.register("orders", id, fields).statusCode()).isEqualTo(204);
-            var versions = agent.node.status().versions();
+            List<Row> written = writes();
             agent.pass(Duration.ZERO);
-            assertThat(agent.node.status().versions())
-                    .as("a row that is intact is not written again")
-                    .isEqualTo(versions);
+            assertThat(writes()).as("a row that is intact is not written again").isEqualTo(written);
 
             JsonNode listed = agent.get("apps/orders").at("/application/instance/0");
             assertThat(listed.get("instanceId").asString()).isEqualTo(id);
@@ -311,6 +334,24 @@ class EurekaApiTests {
     private static void refused(HttpResponse<byte[]> answer, String reason) {
         assertThat(text(answer)).contains(reason);
         assertThat(answer.statusCode()).isEqualTo(400);
+    }
+
+    @Test
+    void limitsTheRegistryByTheHeapAndServesNothingAfterFreeingIt() {
+        agent.register("orders", "a", Map.of());
+        agent.register("orders", "b", Map.of());
+        Listing listing = new Listing("default", InstantSource.system(), 32 << 10);
+        listing.requireRoom();
+        try (LiveCatalog catalog = LiveCatalog.complete(agent.node)) {
+            listing.update(catalog.current());
+            assertThatThrownBy(listing::requireRoom).hasMessageContaining("the 2 instances that fit");
+
+            listing.clear();
+            assertThatThrownBy(() -> listing.document(new Listing.Kept(false, Format.JSON)))
+                    .isInstanceOf(OverloadedException.class);
+            listing.update(catalog.current());
+            assertThat(listing.application("orders")).hasSize(2);
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.eureka;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
@@ -205,10 +206,11 @@ final class TestEurekaNode implements AutoCloseable {
         await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(2))
                 .pollInSameThread()
-                .until(() -> catalog.problem() == null
-                        && new CatalogView(catalog.current())
-                                .instances("default")
-                                .equals(tables.instances("default")));
+                .untilAsserted(() -> {
+                    assertThat(catalog.problem()).isNull();
+                    assertThat(new CatalogView(catalog.current()).instances("default"))
+                            .isEqualTo(tables.instances("default"));
+                });
     }
 
     @Override
