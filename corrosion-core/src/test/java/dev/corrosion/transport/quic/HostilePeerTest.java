@@ -60,9 +60,13 @@ class HostilePeerTest {
     }
 
     private void open(Duration exchangeTimeout) {
+        open(exchangeTimeout, Duration.ofSeconds(10));
+    }
+
+    private void open(Duration exchangeTimeout, Duration idleTimeout) {
         var limits = new QuicOptions.Limits(8 << 20, 1 << 20, EXCHANGES, exchangeTimeout);
-        node = TestNode.open(CLUSTER, options -> options.withLimits(limits)
-                .withTimeouts(Duration.ofSeconds(10), Duration.ofSeconds(2)));
+        node = TestNode.open(
+                CLUSTER, options -> options.withLimits(limits).withTimeouts(idleTimeout, Duration.ofSeconds(2)));
         other = TestNode.open(CLUSTER, options -> options);
         node.listener().answer = (request, responder) -> answer(responder);
         requireAnswered();
@@ -140,11 +144,15 @@ class HostilePeerTest {
     @Tag("long")
     @Test
     void limitsLinksPerMember() throws Exception {
+        // The first links must not time out while a busy machine opens the last ones.
+        Duration idle = Duration.ofMinutes(10);
+        close();
+        open(LONG_TIMEOUT, idle);
         ActorId actor = new ActorId(UUID.randomUUID());
         List<RawClient> clients = new ArrayList<>();
         try {
             for (int i = 0; i < LinkTable.MAX_LINKS_PER_MEMBER + 2; i++) {
-                clients.add(member(actor));
+                clients.add(member(actor, idle));
             }
             for (RawClient last : clients.subList(LinkTable.MAX_LINKS_PER_MEMBER, clients.size())) {
                 assertThat(last.closed.get(2, TimeUnit.MINUTES).error()).isEqualTo(ErrorCode.BUSY.code());
@@ -269,11 +277,12 @@ class HostilePeerTest {
 
     /** Returns a client with a valid certificate that has sent its greeting. */
     private RawClient member() throws Exception {
-        return member(new ActorId(UUID.randomUUID()));
+        return member(new ActorId(UUID.randomUUID()), Duration.ofSeconds(5));
     }
 
-    private RawClient member(ActorId actor) throws Exception {
-        RawClient client = new RawClient(node.address(), CLUSTER.issue(actor, Instant.now()), QuicContexts.PROTOCOL);
+    private RawClient member(ActorId actor, Duration idle) throws Exception {
+        RawClient client =
+                new RawClient(node.address(), CLUSTER.issue(actor, Instant.now()), QuicContexts.PROTOCOL, idle);
         long before = node.stats().connectionsOpened();
         client.write(frame(
                 new HelloFrame(actor, 1, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9), "").encode()));

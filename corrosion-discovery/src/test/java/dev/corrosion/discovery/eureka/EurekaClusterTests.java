@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,15 @@ class EurekaClusterTests {
             .toList());
     private final TestEurekaNode first = agents.get(0);
     private final TestEurekaNode second = agents.get(1);
+
+    /** A node refuses requests until it has the data of its cluster. */
+    @BeforeEach
+    void awaitSynced() {
+        agents.forEach(agent -> {
+            await().until(() -> agent.node.status().activity().sync().synced());
+            agent.awaitCatalog();
+        });
+    }
 
     @AfterEach
     void stop() {
