@@ -250,7 +250,7 @@ class ClusterIT {
     @Test
     void nodeWithAnotherSecretIsRefused() {
         try (SampleNode stranger = SampleNode.start(
-                        directory, "stranger", "gateway", "quite another secret", List.of(gateway.clusterAddress()))
+                        directory, "stranger", "stock", "quite another secret", List.of(gateway.clusterAddress()))
                 .ready()) {
             for (SampleNode side : List.of(stranger, gateway)) {
                 await().untilAsserted(() ->
