@@ -49,6 +49,7 @@ class HostilePeerTest {
     private static final int STREAMS = EXCHANGES * QuicOptions.Limits.QUIC_STREAMS_PER_EXCHANGE;
     private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
     private static final byte[] REQUEST = {7};
 
     private TestNode node;
@@ -56,11 +57,7 @@ class HostilePeerTest {
 
     @BeforeEach
     void open() {
-        open(LONG_TIMEOUT);
-    }
-
-    private void open(Duration exchangeTimeout) {
-        open(exchangeTimeout, Duration.ofSeconds(10));
+        open(LONG_TIMEOUT, IDLE_TIMEOUT);
     }
 
     private void open(Duration exchangeTimeout, Duration idleTimeout) {
@@ -168,7 +165,7 @@ class HostilePeerTest {
     @Test
     void abortsRequestsThatNeverComplete() throws Exception {
         close();
-        open(SHORT_TIMEOUT);
+        open(SHORT_TIMEOUT, IDLE_TIMEOUT);
         try (RawClient member = member()) {
             List<QuicStreamChannel> streams = new ArrayList<>();
             for (int i = 0; i < MAX_INCOMING; i++) {
