@@ -33,25 +33,25 @@
   </scm>
 
   <modules>
-    <module>corrosion-bom</module>
-    <module>corrosion-api</module>
-    <module>corrosion-common</module>
+    <module>libraries/corrosion-bom</module>
+    <module>libraries/corrosion-api</module>
+    <module>libraries/corrosion-common</module>
     <module>corrosion-core</module>
-    <module>corrosion-client</module>
+    <module>libraries/corrosion-client</module>
     <module>corrosion-spring-boot-starter</module>
-    <module>corrosion-spring-boot-starter-test</module>
-    <module>corrosion-http</module>
+    <module>extensions/corrosion-spring-boot-starter-test</module>
+    <module>extensions/corrosion-http</module>
     <module>corrosion-discovery</module>
-    <module>corrosion-config</module>
-    <module>corrosion-spring-boot-starter-client</module>
-    <module>corrosion-console</module>
-    <module>corrosion-postgres</module>
-    <module>corrosion-dns</module>
-    <module>corrosion-cli</module>
-    <module>corrosion-agent</module>
-    <module>corrosion-distribution</module>
+    <module>extensions/corrosion-config</module>
+    <module>extensions/corrosion-spring-boot-starter-client</module>
+    <module>extensions/corrosion-console</module>
+    <module>extensions/corrosion-postgres</module>
+    <module>extensions/corrosion-dns</module>
+    <module>tools/corrosion-cli</module>
+    <module>tools/corrosion-agent</module>
+    <module>tools/corrosion-distribution</module>
     <module>sample-app</module>
-    <module>corrosion-benchmarks</module>
+    <module>tools/corrosion-benchmarks</module>
   </modules>
 
   <properties>

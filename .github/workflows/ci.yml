@@ -36,7 +36,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: stable
-          cache-dependency-path: corrosion-postgres/clients/go/go.sum
+          cache-dependency-path: extensions/corrosion-postgres/clients/go/go.sum
       - run: .ci/run
         timeout-minutes: 140 # before the job's limit, so that the reports are still uploaded
       - name: Upload test reports

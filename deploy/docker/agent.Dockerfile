@@ -1,5 +1,5 @@
 # Image of the agent and the command line. In the root of the project, after ./mvnw -B package -DskipTests:
-#   docker build -f deploy/docker/agent.Dockerfile -t registry.example.com/corrosion-agent:1 corrosion-distribution/target
+#   docker build -f deploy/docker/agent.Dockerfile -t registry.example.com/corrosion-agent:1 tools/corrosion-distribution/target
 FROM eclipse-temurin:17-jre AS archive
 ADD corrosion-*.tar.gz /build/
 RUN mv /build/corrosion-* /build/corrosion

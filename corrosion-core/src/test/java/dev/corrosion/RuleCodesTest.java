@@ -2,6 +2,7 @@ package dev.corrosion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.Test;
 /** Checks that each rule code that comments cite, such as D9, is defined in exactly one table of the documentation. */
 class RuleCodesTest {
 
-    private static final Path ROOT = Path.of("..");
     private static final List<String> PAGES = List.of("crdt.md", "tombstones.md", "simulation.md");
 
     /** First cell of a table row: codes, and ranges of codes. */
@@ -44,7 +44,7 @@ class RuleCodesTest {
     private static List<String> defined() throws IOException {
         List<String> defined = new ArrayList<>();
         for (String page : PAGES) {
-            for (String line : Files.readAllLines(ROOT.resolve("docs").resolve(page))) {
+            for (String line : Files.readAllLines(Project.ROOT.resolve("docs").resolve(page))) {
                 Matcher definition = DEFINITION.matcher(line);
                 if (definition.matches()) {
                     defined.addAll(codes(definition.group(1)));
@@ -60,20 +60,19 @@ class RuleCodesTest {
      */
     private static Map<String, Set<String>> cited(Set<Character> letters) throws IOException {
         Map<String, Set<String>> cited = new TreeMap<>();
-        try (Stream<Path> modules = Files.list(ROOT)) {
-            for (Path sources : modules.map(module -> module.resolve("src"))
-                    .filter(Files::isDirectory)
-                    .toList()) {
-                try (Stream<Path> files = Files.walk(sources)) {
-                    for (Path file : files.filter(path -> path.toString().endsWith(".java"))
-                            .toList()) {
-                        COMMENT.matcher(Files.readString(file))
-                                .results()
-                                .flatMap(comment -> codes(comment.group()).stream())
-                                .filter(code -> letters.contains(code.charAt(0)))
-                                .forEach(code -> cited.computeIfAbsent(code, none -> new TreeSet<>())
-                                        .add(file.getFileName().toString()));
-                    }
+        for (Path module : Project.modules()) {
+            if (!Files.isDirectory(module.resolve("src"))) {
+                continue;
+            }
+            try (Stream<Path> files = Files.walk(module.resolve("src"))) {
+                for (Path file :
+                        files.filter(path -> path.toString().endsWith(".java")).toList()) {
+                    COMMENT.matcher(Files.readString(file))
+                            .results()
+                            .flatMap(comment -> codes(comment.group()).stream())
+                            .filter(code -> letters.contains(code.charAt(0)))
+                            .forEach(code -> cited.computeIfAbsent(code, none -> new TreeSet<>())
+                                    .add(file.getFileName().toString()));
                 }
             }
         }

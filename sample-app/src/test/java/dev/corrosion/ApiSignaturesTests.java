@@ -2,6 +2,7 @@ package dev.corrosion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Project;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -28,28 +29,23 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class ApiSignaturesTests {
 
-    private static final Path ROOT = Path.of("..");
     private static final String CLASSES = "target/classes";
 
     /** Begins the line that javap prints after each member. */
     private static final String DESCRIPTOR = "    descriptor: ";
 
-    static List<String> modules() throws IOException {
-        try (Stream<Path> directories = Files.list(ROOT)) {
-            return directories
-                    .filter(directory -> Files.isDirectory(directory.resolve("src/main/java")))
-                    .map(directory -> directory.getFileName().toString())
-                    .filter(name -> name.startsWith("corrosion-") && !name.equals("corrosion-benchmarks"))
-                    .sorted()
-                    .toList();
-        }
+    static List<Path> modules() throws IOException {
+        return Project.modules().stream()
+                .filter(module -> Files.isDirectory(module.resolve("src/main/java")))
+                .filter(module -> !module.endsWith("sample-app") && !module.endsWith("corrosion-benchmarks"))
+                .toList();
     }
 
     @ParameterizedTest
     @MethodSource("modules")
-    void apiIsAsRecorded(String module) throws IOException {
-        Path file = ROOT.resolve(module).resolve("api.txt");
-        List<String> signatures = signatures(ROOT.resolve(module).resolve(CLASSES));
+    void apiIsAsRecorded(Path module) throws IOException {
+        Path file = module.resolve("api.txt");
+        List<String> signatures = signatures(module.resolve(CLASSES));
 
         if (Boolean.getBoolean("api.update") && !signatures.isEmpty()) {
             Files.writeString(file, String.join("\n", signatures) + "\n");
@@ -65,11 +61,11 @@ class ApiSignaturesTests {
     void apiNamesNoInternalType() throws IOException {
         Set<String> internal = new HashSet<>();
         List<String> signatures = new ArrayList<>();
-        for (String module : modules()) {
-            classesOf(ROOT.resolve(module).resolve(CLASSES)).stream()
+        for (Path module : modules()) {
+            classesOf(module.resolve(CLASSES)).stream()
                     .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC) && !isApi(type))
                     .forEach(type -> internal.add(type.getName()));
-            Path file = ROOT.resolve(module).resolve("api.txt");
+            Path file = module.resolve("api.txt");
             signatures.addAll(Files.exists(file) ? Files.readAllLines(file) : List.of());
         }
 

@@ -2,6 +2,7 @@ package dev.corrosion.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Project;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
@@ -55,7 +56,7 @@ class ConnectivityTest {
 
     @Test
     void manualGivesRuleForStatelessFirewalls() throws Exception {
-        assertThat(Files.readString(Path.of("../docs/operations.md")))
+        assertThat(Files.readString(Project.ROOT.resolve("docs/operations.md")))
                 .contains(
                         "udp dport " + CorrosionOptions.DEFAULT_PORT + " accept",
                         "udp sport " + CorrosionOptions.DEFAULT_PORT + " accept");

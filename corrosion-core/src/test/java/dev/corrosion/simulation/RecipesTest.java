@@ -3,6 +3,7 @@ package dev.corrosion.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.build.Project;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import java.io.IOException;
@@ -48,7 +49,7 @@ class RecipesTest {
     @BeforeEach
     void start() throws IOException {
         Pattern.compile("```sql\\R(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/recipes.md")))
+                .matcher(Files.readString(Project.ROOT.resolve("docs/recipes.md")))
                 .results()
                 .forEach(block ->
                         statements.addAll(List.of(block.group(1).strip().split(";(?! END)\\s*", -1))));

@@ -2,6 +2,7 @@ package dev.corrosion.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Project;
 import com.google.gson.JsonObject;
 import dev.corrosion.CorrosionOptions;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The manifests in deploy follow the schemas of Kubernetes, and they and the Dockerfiles name what exists. */
 class DeploymentFilesTest {
 
-    private static final Path DEPLOY = Path.of("..", "deploy");
+    private static final Path DEPLOY = Project.ROOT.resolve("deploy");
     private static final Pattern VARIABLE = Pattern.compile("\\bCORROSION_[A-Z0-9_]+(?==)");
 
     private static final Pattern SECRET_KEY = Pattern.compile("--from-literal=([a-z-]+)=");

@@ -2,6 +2,7 @@ package dev.corrosion.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Project;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The Java code of the manual compiles, and its relative links lead to files and headings that exist. */
 class DocumentationTests {
 
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Project.ROOT;
 
     private static final Map<Path, MarkdownPage> PAGES = readPages();
 

@@ -2,6 +2,7 @@ package dev.corrosion.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Project;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Compares docs/properties.md with the configuration metadata of all modules. */
 class PropertiesPageTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "properties.md");
+    private static final Path PAGE = Project.ROOT.resolve("docs/properties.md");
     private static final String WRITE = "docs.write";
 
     private static List<String> template() throws IOException {

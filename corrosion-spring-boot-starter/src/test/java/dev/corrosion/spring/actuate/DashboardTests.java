@@ -2,6 +2,7 @@ package dev.corrosion.spring.actuate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Project;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionListenerAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionMetricsAutoConfiguration;
@@ -34,7 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
 @NullUnmarked
 class DashboardTests {
 
-    private static final Path DASHBOARD = Path.of("..", "docs", "grafana", "corrosion.json");
+    private static final Path DASHBOARD = Project.ROOT.resolve("docs/grafana/corrosion.json");
 
     @Configuration(proxyBeanMethods = false)
     @ImportAutoConfiguration({

@@ -2,6 +2,7 @@ package dev.corrosion.spring.actuate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Project;
 import dev.corrosion.spring.Change;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
@@ -37,7 +38,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 @NullUnmarked
 class MetricsDocumentationTests {
 
-    private static final Path DOCUMENT = Path.of("..", "docs", "metrics.md");
+    private static final Path DOCUMENT = Project.ROOT.resolve("docs/metrics.md");
     private static final Pattern CODE = Pattern.compile("`([a-z.]+)`");
 
     /** Returns the section and table row of each documented meter by its name. */
