@@ -15,6 +15,8 @@
     <java.module.name>dev.corrosion.spring</java.module.name>
     <test.has-long>true</test.has-long>
     <jooq.java17.version>3.19.35</jooq.java17.version>
+    <!-- The community dialects could not be resolved in the version that Spring Boot manages. They must match hibernate-core. -->
+    <hibernate.version>7.4.17.Final</hibernate.version>
     <mybatis-spring.version>4.0.0</mybatis-spring.version>
     <!-- The compiler of the tests: the version of the libraries that Spring Boot manages. -->
     <kotlin-maven-plugin.version>2.3.21</kotlin-maven-plugin.version>
@@ -78,6 +80,7 @@
       <!-- The types of a node's database -->
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-core</artifactId>
+      <version>${hibernate.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -117,6 +120,7 @@
     <dependency>
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-community-dialects</artifactId>
+      <version>${hibernate.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
