@@ -2,11 +2,11 @@ package dev.corrosion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.build.Project;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.corrosion.build.Project;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,10 +2,10 @@ package dev.corrosion.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.build.Project;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
+import dev.corrosion.build.Project;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.membership.SwimEvent;
 import dev.corrosion.membership.SwimTimer;
@@ -24,7 +24,6 @@ import dev.corrosion.transport.Transport;
 import dev.corrosion.transport.TransportListener;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;

@@ -3,9 +3,9 @@ package dev.corrosion.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.corrosion.build.Project;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
+import dev.corrosion.build.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -151,7 +151,8 @@ class SecretsTest {
         Pattern assignment = Pattern.compile("(?i)(?:secret|token|password)[:=]\\s*(\\$\\([^)]*\\)|[^\\s,]+)");
         List<String> shown = new ArrayList<>();
         try (Stream<Path> docs = Files.list(Project.ROOT.resolve("docs"))) {
-            for (Path page : Stream.concat(Stream.of(Project.ROOT.resolve("README.md")), docs.filter(Files::isRegularFile))
+            for (Path page : Stream.concat(
+                            Stream.of(Project.ROOT.resolve("README.md")), docs.filter(Files::isRegularFile))
                     .toList()) {
                 Matcher examples = example.matcher(Files.readString(page));
                 while (examples.find()) {

@@ -2,9 +2,9 @@ package dev.corrosion.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.build.Project;
 import com.google.gson.JsonObject;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.build.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
