@@ -14,5 +14,8 @@ public final class TestDefaults implements LauncherSessionListener {
     @Override
     public void launcherSessionOpened(LauncherSession session) {
         Awaitility.setDefaultTimeout(PATIENCE);
+        Awaitility.setDefaultPollDelay(Duration.ZERO);
+        // Most conditions hold within milliseconds. One that takes longer is asked for less often, since that costs too.
+        Awaitility.setDefaultPollInterval((polls, previous) -> Duration.ofMillis(Math.min(2L * polls, 50)));
     }
 }
