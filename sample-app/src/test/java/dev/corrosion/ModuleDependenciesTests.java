@@ -95,7 +95,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.spring.internal",
                             "dev.corrosion.discovery",
                             "dev.corrosion.discovery.autoconfigure",
-                            "dev.corrosion.discovery.internal.SnapshotMap",
+                            "dev.corrosion.discovery.catalog.SnapshotMap",
                             "dev.corrosion.spring")),
             Map.entry(
                     "agent",

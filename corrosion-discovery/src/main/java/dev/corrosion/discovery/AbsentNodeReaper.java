@@ -5,7 +5,7 @@ import dev.corrosion.Internal;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.discovery.internal.NodeAvailability;
+import dev.corrosion.discovery.catalog.NodeAvailability;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

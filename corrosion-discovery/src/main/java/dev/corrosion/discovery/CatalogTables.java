@@ -1,7 +1,6 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.Internal;
-import dev.corrosion.discovery.internal.NodeAvailability;
 import dev.corrosion.spring.CorrosionSchema;
 import java.util.Locale;
 
@@ -38,6 +37,9 @@ public final class CatalogTables {
 
     /** SQL condition for {@code checks c} that fail. Any program may write a status, so unknown ones count as critical. */
     public static final String CRITICAL = "upper(c.status) NOT IN ('PASSING', 'WARNING')";
+
+    /** Nodes that went down within this many milliseconds of each other count as lost together. */
+    public static final long LOST_TOGETHER_MILLIS = 60_000;
 
     /** SQL condition for rows whose status allows calls, at least as a last resort. */
     static final String SERVING = "(status = 'UP' OR status = 'DOWN' AND status_detail GLOB '" + UNHEALTHY + "*')";
@@ -99,8 +101,7 @@ public final class CatalogTables {
      * window function partitioned by service with BINARY collation: only then does SQLite push a condition on the
      * service down, instead of reading all services.
      */
-    private static final String VIEWS =
-            String.format(Locale.ROOT, """
+    private static final String VIEWS = String.format(Locale.ROOT, """
             CREATE VIEW service_nodes AS
                 SELECT id AS node_id, started_at, state, CASE
                     WHEN state = 'ALIVE' THEN 0
@@ -143,7 +144,7 @@ public final class CatalogTables {
                 FROM (SELECT *, max(standing) FILTER (WHERE callable AND standing <> 'OUT')
                         OVER (PARTITION BY namespace, service COLLATE BINARY) AS best FROM service_instances)
                 WHERE callable AND standing = best;
-            """, NodeAvailability.LOST_TOGETHER_MILLIS, SERVING, CRITICAL);
+            """, LOST_TOGETHER_MILLIS, SERVING, CRITICAL);
 
     /** Schema to contribute to the node. */
     public static final CorrosionSchema SCHEMA = new CorrosionSchema("corrosion-discovery", TABLES + VIEWS);

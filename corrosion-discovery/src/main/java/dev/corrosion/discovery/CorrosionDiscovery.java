@@ -4,8 +4,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
 import dev.corrosion.Row;
-import dev.corrosion.discovery.internal.CatalogRow;
-import dev.corrosion.discovery.internal.LiveCatalog;
+import dev.corrosion.discovery.catalog.Columns;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.spring.LiveStreams;
 import java.util.List;
 import java.util.Map;
@@ -50,12 +50,12 @@ public final class CorrosionDiscovery implements AutoCloseable {
     private final DiscoveryOptions options;
     private final LiveCatalog source;
     private final boolean ownsSource;
-    private final ServiceCatalogUpdater updater;
-    private final Sinks.Many<ServiceCatalog> catalogs = Sinks.many().replay().latest();
+    private final InstanceIndexUpdater updater;
+    private final Sinks.Many<InstanceIndex> catalogs = Sinks.many().replay().latest();
     private final List<Consumer<ServiceChangedEvent>> immediateListeners = new CopyOnWriteArrayList<>();
     private final InstanceListeners listeners = new InstanceListeners(MAX_LISTENERS);
     private final Disposable subscription;
-    private volatile ServiceCatalog catalog = ServiceCatalog.EMPTY;
+    private volatile InstanceIndex catalog = InstanceIndex.EMPTY;
     private volatile boolean loaded;
 
     /** Creates the catalogue with {@link DiscoveryOptions#DEFAULT}. */
@@ -86,7 +86,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
         this.options = options;
         this.source = source;
         this.ownsSource = ownsSource;
-        this.updater = new ServiceCatalogUpdater(options);
+        this.updater = new InstanceIndexUpdater(options);
         this.subscription = source.listen(now -> update(updater.update(now)));
     }
 
@@ -100,7 +100,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
         return loaded ? Mono.empty() : source.whenLoaded();
     }
 
-    private ServiceCatalog awaitCatalog() {
+    private InstanceIndex awaitCatalog() {
         if (!loaded) {
             if (Schedulers.isInNonBlockingThread()) {
                 throw source.notLoaded();
@@ -176,10 +176,8 @@ public final class CorrosionDiscovery implements AutoCloseable {
      * when the application starts to stop. A slow subscriber gets several changes combined into one event.
      */
     public Flux<ServiceChangedEvent> changes() {
-        Flux<ServiceCatalog> fromNothing =
-                snapshots(Schedulers.boundedElastic()).startWith(ServiceCatalog.EMPTY);
-        return liveStreams.untilStop(
-                steps(fromNothing, ServiceCatalog.EMPTY).concatMapIterable(CatalogChange::changes));
+        Flux<InstanceIndex> fromNothing = snapshots(Schedulers.boundedElastic()).startWith(InstanceIndex.EMPTY);
+        return liveStreams.untilStop(steps(fromNothing, InstanceIndex.EMPTY).concatMapIterable(CatalogChange::changes));
     }
 
     /**
@@ -189,7 +187,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
      * subscriber skips to the latest state.
      */
     public Flux<Map<String, CatalogService>> catalogs() {
-        return snapshots(Schedulers.boundedElastic()).map(ServiceCatalog::services);
+        return snapshots(Schedulers.boundedElastic()).map(InstanceIndex::services);
     }
 
     /**
@@ -233,11 +231,11 @@ public final class CorrosionDiscovery implements AutoCloseable {
      * Emits the difference to {@code base}, then each change; changes of one transaction are combined. Continues while
      * the application stops.
      */
-    Flux<CatalogChange> changesSince(ServiceCatalog base, Scheduler scheduler) {
+    Flux<CatalogChange> changesSince(InstanceIndex base, Scheduler scheduler) {
         return steps(snapshots(scheduler), base);
     }
 
-    ServiceCatalog catalog() {
+    InstanceIndex catalog() {
         return catalog;
     }
 
@@ -259,27 +257,27 @@ public final class CorrosionDiscovery implements AutoCloseable {
         listeners.close();
     }
 
-    private List<ServiceInstance> select(ServiceCatalog now, String serviceId, InstanceFilter filter) {
+    private List<ServiceInstance> select(InstanceIndex now, String serviceId, InstanceFilter filter) {
         return InstanceSelector.select(now.service(serviceId).instances(), filter, options.includeUnhealthy());
     }
 
-    private Flux<List<ServiceInstance>> watchCatalog(Function<ServiceCatalog, List<ServiceInstance>> selector) {
+    private Flux<List<ServiceInstance>> watchCatalog(Function<InstanceIndex, List<ServiceInstance>> selector) {
         return liveStreams.untilStop(
                 snapshots(Schedulers.boundedElastic()).map(selector).distinctUntilChanged());
     }
 
     private Listening startListener(
             String serviceId,
-            Function<ServiceCatalog, List<ServiceInstance>> selector,
+            Function<InstanceIndex, List<ServiceInstance>> selector,
             Consumer<List<ServiceInstance>> listener) {
         return listeners.add(serviceId, catalogs.asFlux().map(selector).distinctUntilChanged(), listener);
     }
 
-    private Flux<ServiceCatalog> snapshots(Scheduler scheduler) {
+    private Flux<InstanceIndex> snapshots(Scheduler scheduler) {
         return catalogs.asFlux().onBackpressureLatest().publishOn(scheduler, 1);
     }
 
-    private static Flux<CatalogChange> steps(Flux<ServiceCatalog> snapshots, ServiceCatalog base) {
+    private static Flux<CatalogChange> steps(Flux<InstanceIndex> snapshots, InstanceIndex base) {
         return snapshots
                 .scan(new CatalogChange(base, List.of()), CatalogChange::to)
                 .filter(step -> !step.changes().isEmpty());
@@ -290,7 +288,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
         try {
             return rows.stream()
                     .map(row -> ServiceRow.parse(
-                            row, Standing.valueOf(CatalogRow.text(row, "standing")), new InvalidRowLogger()))
+                            row, Standing.valueOf(Columns.text(row, "standing")), new InvalidRowLogger()))
                     .filter(Objects::nonNull)
                     .toList();
         } catch (NoSuchElementException e) {
@@ -302,8 +300,8 @@ public final class CorrosionDiscovery implements AutoCloseable {
     }
 
     @SuppressWarnings("ReferenceEquality") // the updater returns the same object if nothing changed
-    private void update(ServiceCatalog now) {
-        ServiceCatalog before = catalog;
+    private void update(InstanceIndex now) {
+        InstanceIndex before = catalog;
         if (now != before || !loaded) {
             catalog = now;
             loaded = true;
@@ -335,9 +333,9 @@ public final class CorrosionDiscovery implements AutoCloseable {
     }
 
     /** A snapshot and its differences to the previous one. */
-    record CatalogChange(ServiceCatalog catalog, List<ServiceChangedEvent> changes) {
+    record CatalogChange(InstanceIndex catalog, List<ServiceChangedEvent> changes) {
 
-        private CatalogChange to(ServiceCatalog next) {
+        private CatalogChange to(InstanceIndex next) {
             return new CatalogChange(next, next.changesSince(catalog));
         }
     }

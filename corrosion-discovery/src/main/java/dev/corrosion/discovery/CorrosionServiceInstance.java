@@ -5,7 +5,6 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.DefaultServiceInstance;
 
@@ -69,31 +68,6 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
 
     private URI createUri() {
         return URI.create(scheme + "://" + getHost() + ":" + getPort());
-    }
-
-    /** Returns this instance with another standing. */
-    CorrosionServiceInstance withStanding(Standing other) {
-        if (other == standing) {
-            return this;
-        }
-        Map<String, String> metadata = new TreeMap<>(getMetadata());
-        if (other == Standing.UP) {
-            metadata.remove("standing");
-        } else {
-            metadata.put("standing", other.name());
-        }
-        return new CorrosionServiceInstance(
-                String.valueOf(getInstanceId()),
-                getServiceId(),
-                nodeId,
-                getHost(),
-                getPort(),
-                isSecure(),
-                scheme,
-                metadata,
-                tags,
-                status,
-                other);
     }
 
     /**

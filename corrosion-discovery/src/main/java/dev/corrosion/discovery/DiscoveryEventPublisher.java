@@ -36,7 +36,7 @@ public final class DiscoveryEventPublisher implements SmartLifecycle {
     private final ApplicationEventPublisher publisher;
     private final boolean registers;
     private final AtomicLong changes = new AtomicLong();
-    private volatile ServiceCatalog published;
+    private volatile InstanceIndex published;
     private @Nullable Scheduler eventScheduler;
     private @Nullable Disposable subscription;
 

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.discovery.InstanceIndex.InstanceEntry;
 import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -17,11 +18,10 @@ final class InstanceSelector {
      * @param filter applied before the best standing is determined
      * @param includeUnhealthy whether to return all instances that the filter accepts, whatever their standing
      */
-    static List<ServiceInstance> select(
-            List<ServiceCatalog.InstanceEntry> all, InstanceFilter filter, boolean includeUnhealthy) {
+    static List<ServiceInstance> select(List<InstanceEntry> all, InstanceFilter filter, boolean includeUnhealthy) {
         if (includeUnhealthy) {
             return all.stream()
-                    .map(ServiceCatalog.InstanceEntry::instance)
+                    .map(InstanceEntry::instance)
                     .filter(filter::accepts)
                     .<ServiceInstance>map(instance -> instance)
                     .toList();
@@ -31,10 +31,10 @@ final class InstanceSelector {
     }
 
     /** Returns the instances that could be called, whether or not there are better ones. */
-    static List<CorrosionServiceInstance> candidates(List<ServiceCatalog.InstanceEntry> all) {
+    static List<CorrosionServiceInstance> candidates(List<InstanceEntry> all) {
         return all.stream()
-                .filter(ServiceCatalog.InstanceEntry::callable)
-                .map(ServiceCatalog.InstanceEntry::instance)
+                .filter(InstanceEntry::callable)
+                .map(InstanceEntry::instance)
                 .filter(instance -> instance.getStanding() != Standing.OUT)
                 .toList();
     }

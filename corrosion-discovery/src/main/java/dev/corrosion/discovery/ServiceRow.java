@@ -1,9 +1,11 @@
 package dev.corrosion.discovery;
 
-import static dev.corrosion.discovery.internal.CatalogRow.text;
+import static dev.corrosion.discovery.catalog.Columns.text;
 
 import dev.corrosion.Row;
-import dev.corrosion.discovery.internal.CatalogRow;
+import dev.corrosion.discovery.catalog.CatalogRow;
+import dev.corrosion.discovery.catalog.Columns;
+import dev.corrosion.discovery.catalog.InstanceKey;
 import dev.corrosion.spring.StandardJsonParser;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,18 +42,17 @@ final class ServiceRow {
         String service = ServiceName.hostOrOriginal(text(row, "service"));
         try {
             return new CorrosionServiceInstance(
-                            InstanceKey.instanceId(id),
-                            service,
-                            text(row, "node_id"),
-                            CatalogRow.hasValidHost(row) ? host : "",
-                            (int) port,
-                            row.getBoolean("secure"),
-                            scheme(id, row, warnings),
-                            metadata(id, row, tags, warnings),
-                            tags,
-                            text(row, "status"),
-                            Standing.UP)
-                    .withStanding(standing);
+                    InstanceKey.instanceId(id),
+                    service,
+                    text(row, "node_id"),
+                    CatalogRow.hasValidHost(row) ? host : "",
+                    (int) port,
+                    row.getBoolean("secure"),
+                    scheme(id, row, warnings),
+                    metadata(id, row, tags, standing, warnings),
+                    tags,
+                    text(row, "status"),
+                    standing);
         } catch (IllegalArgumentException e) {
             warnings.logInvalidRow(id, String.valueOf(e.getMessage()), row);
             return null;
@@ -80,7 +81,8 @@ final class ServiceRow {
         return tags;
     }
 
-    private static Map<String, String> metadata(String id, Row row, List<String> tags, InvalidRowLogger warnings) {
+    private static Map<String, String> metadata(
+            String id, Row row, List<String> tags, Standing standing, InvalidRowLogger warnings) {
         Map<String, String> metadata = new TreeMap<>();
         String json = text(row, "metadata");
         if (!"{}".equals(json)) {
@@ -90,10 +92,8 @@ final class ServiceRow {
                 warnings.logInvalidRow(id, "metadata is not a JSON object", row);
             }
         }
-        putUnlessEmpty(metadata, "zone", text(row, "zone"));
-        putUnlessEmpty(metadata, "group", text(row, "service_group"));
-        putUnlessEmpty(metadata, "version", text(row, "version"));
-        putUnlessEmpty(metadata, "tags", String.join(",", tags));
+        Columns.putPlacement(metadata, row);
+        Columns.putUnlessEmpty(metadata, "tags", String.join(",", tags));
         metadata.put("secure", String.valueOf(row.getBoolean("secure")));
         // 1 is the default of the column, so a weight that is set only in the metadata takes precedence over it.
         if (row.get("weight") instanceof Long weight && weight > 1) {
@@ -101,12 +101,9 @@ final class ServiceRow {
         } else {
             metadata.putIfAbsent("weight", "1");
         }
-        return metadata;
-    }
-
-    private static void putUnlessEmpty(Map<String, String> metadata, String key, String value) {
-        if (!value.isEmpty()) {
-            metadata.put(key, value);
+        if (standing != Standing.UP) {
+            metadata.put("standing", standing.name());
         }
+        return metadata;
     }
 }

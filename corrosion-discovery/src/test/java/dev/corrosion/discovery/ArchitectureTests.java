@@ -2,14 +2,39 @@ package dev.corrosion.discovery;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.Map.entry;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.util.List;
+import java.util.Map;
 
-@AnalyzeClasses(packages = "dev.corrosion", importOptions = ImportOption.DoNotIncludeTests.class)
+/** Enforces the layers that docs/architecture.md describes. */
+@AnalyzeClasses(packages = "dev.corrosion.discovery", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTests {
+
+    private static final String ROOT = "dev.corrosion.discovery.";
+
+    /** Released types, which keep their package although they belong to a lower layer, and two that create the entries. */
+    private static final Map<String, String> PLACED = Map.ofEntries(
+            entry("CallableHost", "terms"),
+            entry("CatalogTables", "terms"),
+            entry("ServiceName", "terms"),
+            entry("ServiceStatus", "terms"),
+            entry("Standing", "terms"),
+            entry("consul.CatalogEntities", "entries"),
+            entry("consul.CatalogReader", "entries"),
+            entry("consul.CatalogSource", "entries"),
+            entry("consul.CatalogView", "entries"),
+            entry("consul.EntityMapper", "entries"),
+            entry("AbsentNodeReaper", "registration"));
 
     @ArchTest
     static final ArchRule dependsOnlyOnTheseLibraries = classes()
@@ -31,22 +56,63 @@ class ArchitectureTests {
                     "reactor..");
 
     @ArchTest
-    static final ArchRule layersDependOnlyOnLowerLayers = layeredArchitecture()
+    static final ArchRule layersUseOnlyLowerLayers = layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
-            .layer("autoconfigure")
-            .definedBy("dev.corrosion.discovery.autoconfigure..")
-            .layer("registration")
-            .definedBy("dev.corrosion.discovery.registration..")
-            .layer("loadbalancer")
-            .definedBy("dev.corrosion.discovery.loadbalancer..")
+            .ensureAllClassesAreContainedInArchitecture()
             .layer("catalogue")
-            .definedBy("dev.corrosion.discovery")
-            .whereLayer("autoconfigure")
-            .mayNotBeAccessedByAnyLayer()
-            .whereLayer("registration")
-            .mayOnlyBeAccessedByLayers("autoconfigure")
-            .whereLayer("loadbalancer")
-            .mayOnlyBeAccessedByLayers("autoconfigure")
+            .definedBy(parts("terms", "catalog", "entries"))
+            .layer("registration")
+            .definedBy(parts("registration", "foreign"))
+            .layer("Spring Cloud")
+            .definedBy(parts("root", "loadbalancer", "configserver"))
+            .layer("Consul")
+            .definedBy(parts("consul", "consul.filter"))
+            .layer("Eureka")
+            .definedBy(parts("eureka"))
+            .layer("Prometheus")
+            .definedBy(parts("prometheus"))
+            .layer("auto-configuration")
+            .definedBy(parts("autoconfigure"))
             .whereLayer("catalogue")
-            .mayOnlyBeAccessedByLayers("autoconfigure", "registration", "loadbalancer");
+            .mayNotAccessAnyLayer()
+            .whereLayer("registration")
+            .mayOnlyAccessLayers("catalogue")
+            .whereLayer("Spring Cloud")
+            .mayOnlyAccessLayers("catalogue", "registration")
+            .whereLayer("Consul")
+            .mayOnlyAccessLayers("catalogue", "registration")
+            .whereLayer("Eureka")
+            .mayOnlyAccessLayers("catalogue", "registration")
+            .whereLayer("Prometheus")
+            .mayOnlyAccessLayers("catalogue");
+
+    @ArchTest
+    static final ArchRule partsHaveNoCycles = slices().assignedFrom(new SliceAssignment() {
+                @Override
+                public SliceIdentifier getIdentifierOf(JavaClass type) {
+                    return SliceIdentifier.of(part(type));
+                }
+
+                @Override
+                public String getDescription() {
+                    return "the parts of discovery";
+                }
+            })
+            .should()
+            .beFreeOfCycles();
+
+    private static DescribedPredicate<JavaClass> parts(String... names) {
+        return DescribedPredicate.describe(
+                String.join(", ", names), type -> List.of(names).contains(part(type)));
+    }
+
+    /** Returns the package of a type below the root, unless the type is {@link #PLACED} elsewhere. */
+    private static String part(JavaClass type) {
+        String name = type.getBaseComponentType().getName().replaceFirst("\\$.*", "");
+        if (!name.startsWith(ROOT)) {
+            return "outside";
+        }
+        String below = name.substring(ROOT.length());
+        return PLACED.getOrDefault(below, below.contains(".") ? below.substring(0, below.lastIndexOf('.')) : "root");
+    }
 }

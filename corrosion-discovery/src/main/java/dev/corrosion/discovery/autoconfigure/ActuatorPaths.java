@@ -1,6 +1,6 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.discovery.ManagementMetadata;
+import dev.corrosion.discovery.catalog.ManagementMetadata;
 import java.util.HashMap;
 import java.util.Map;
 import org.springframework.core.env.Environment;

@@ -1,9 +1,9 @@
 package dev.corrosion.discovery.autoconfigure;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.consul.ConsulAgentApi;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
-import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;

@@ -4,7 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.DurationRange;
 import dev.corrosion.discovery.AbsentNodeReaper;
 import dev.corrosion.discovery.CatalogTables;
-import dev.corrosion.discovery.SteadyClock;
+import dev.corrosion.discovery.catalog.SteadyClock;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;

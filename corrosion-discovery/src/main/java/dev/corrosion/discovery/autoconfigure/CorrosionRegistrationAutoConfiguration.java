@@ -3,7 +3,7 @@ package dev.corrosion.discovery.autoconfigure;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.client.CorrosionClient;
-import dev.corrosion.discovery.internal.LiveCatalog;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.registration.AdvertisedHost;
 import dev.corrosion.discovery.registration.ApplicationHealth;
 import dev.corrosion.discovery.registration.CorrosionAutoServiceRegistration;

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.autoconfigure;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.discovery.registration.ActuatorHealth;
 import dev.corrosion.discovery.registration.ApplicationHealth;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import java.util.TreeSet;

@@ -1,7 +1,7 @@
 package dev.corrosion.discovery.autoconfigure;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.discovery.internal.LiveCatalog;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import dev.corrosion.spring.internal.Databases;

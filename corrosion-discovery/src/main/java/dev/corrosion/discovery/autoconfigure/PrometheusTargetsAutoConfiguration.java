@@ -1,6 +1,6 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.discovery.internal.LiveCatalog;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.prometheus.PrometheusTargets;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;

@@ -5,7 +5,9 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.discovery.consul.CatalogEntities.Check;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
+import dev.corrosion.discovery.consul.filter.Filter;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
+import dev.corrosion.discovery.foreign.ForeignRegistry.CheckState;
 import dev.corrosion.discovery.foreign.ForeignService;
 import dev.corrosion.discovery.foreign.LocalService;
 import dev.corrosion.discovery.foreign.LocalServices;
@@ -15,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -152,11 +155,23 @@ final class AgentReadEndpoints {
                 }
                 service.checks().stream()
                         .flatMap(check -> local.check(check.id()).stream())
-                        .forEach(state -> all.add(mapper.registered(node, service, Check.of(state))));
+                        .forEach(state -> all.add(mapper.registered(node, service, check(state))));
             }
             Map<String, Object> checks = new TreeMap<>();
             all.stream().filter(filter::test).forEach(check -> checks.put(String.valueOf(check.get("CheckID")), check));
             return checks;
         };
+    }
+
+    private static Check check(CheckState state) {
+        var check = state.check();
+        return new Check(
+                check.id(),
+                check.name(),
+                check.notes(),
+                state.status().name().toLowerCase(Locale.ROOT),
+                state.output(),
+                check.kind().word(),
+                false);
     }
 }

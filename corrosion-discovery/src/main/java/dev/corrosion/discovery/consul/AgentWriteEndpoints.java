@@ -2,13 +2,13 @@ package dev.corrosion.discovery.consul;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.foreign.CheckStatus;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.discovery.foreign.ForeignService;
 import dev.corrosion.discovery.foreign.LocalService;
 import dev.corrosion.discovery.foreign.LocalServices;
 import dev.corrosion.discovery.foreign.ServiceCheck;
-import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
 import dev.corrosion.http.ApiResponse;

@@ -1,10 +1,9 @@
 package dev.corrosion.discovery.consul;
 
 import dev.corrosion.OverloadedException;
-import dev.corrosion.discovery.internal.Catalog;
-import dev.corrosion.discovery.internal.CatalogView;
-import dev.corrosion.discovery.internal.LiveCatalog;
-import dev.corrosion.discovery.internal.LookupMemory;
+import dev.corrosion.discovery.catalog.Catalog;
+import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.discovery.catalog.LookupMemory;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.discovery.catalog.Catalog;
+import dev.corrosion.discovery.catalog.DaemonThreads;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.consul.Answers.Answer;
 import dev.corrosion.discovery.consul.Answers.Lookup;
-import dev.corrosion.discovery.foreign.DaemonThreads;
-import dev.corrosion.discovery.internal.Catalog;
-import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.http.ApiResponse;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,10 +1,7 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.discovery.foreign.ForeignRegistry.CheckState;
-import dev.corrosion.discovery.foreign.ServiceCheck;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Entries of the catalogue, as needed for Consul's API. */
@@ -48,20 +45,8 @@ public final class CatalogEntities {
 
         static final Check SAMPLE = new Check("", "", "", "", "", "", false);
 
-        static Check of(CheckState state) {
-            ServiceCheck check = state.check();
-            return new Check(
-                    check.id(),
-                    check.name(),
-                    check.notes(),
-                    state.status().name().toLowerCase(Locale.ROOT),
-                    state.output(),
-                    check.kind().word(),
-                    false);
-        }
-
         /** Returns the check that stands for the maintenance of an instance. */
-        public static Check maintenance(String instance, String reason) {
+        static Check maintenance(String instance, String reason) {
             return new Check(
                     SERVICE_MAINTENANCE + instance,
                     "Service Maintenance Mode",
@@ -73,7 +58,7 @@ public final class CatalogEntities {
         }
 
         /** Returns the check that stands for the maintenance of a node. */
-        public static Check nodeMaintenance(String reason) {
+        static Check nodeMaintenance(String reason) {
             return new Check(NODE_MAINTENANCE, "Node Maintenance Mode", reason, "critical", "", "maintenance", true);
         }
     }

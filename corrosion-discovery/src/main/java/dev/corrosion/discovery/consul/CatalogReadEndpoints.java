@@ -1,10 +1,10 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.discovery.catalog.LookupMemory;
 import dev.corrosion.discovery.consul.CatalogEntities.Check;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.CatalogEntities.Node;
-import dev.corrosion.discovery.internal.CatalogView;
-import dev.corrosion.discovery.internal.LookupMemory;
+import dev.corrosion.discovery.consul.filter.Filter;
 import dev.corrosion.http.ApiException;
 import java.util.List;
 import java.util.Map;

@@ -4,10 +4,9 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.Standing;
+import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.CatalogEntities.Node;
-import dev.corrosion.discovery.internal.CatalogRow;
-import dev.corrosion.discovery.internal.EntityMapper;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,14 +14,14 @@ import java.util.Map;
 /** Reads the catalogue from the views of the database, with SQL queries for each call. */
 public final class CatalogReader implements CatalogSource {
 
-    private static final String NODES = "SELECT " + EntityMapper.NODE + """
+    private static final String NODES = "SELECT " + Columns.NODE + """
             , CASE n.standing WHEN 0 THEN 'UP' WHEN 1 THEN 'SUSPECT' WHEN 2 THEN 'KEPT' ELSE 'OUT' END AS standing
             FROM corrosion_members c LEFT JOIN machines m ON m.node_id = c.id
                 LEFT JOIN service_nodes n ON n.node_id = c.id
             ORDER BY node_name, node_id""";
 
     /** Includes the checks, so that they are those from which the standing follows. */
-    private static final String INSTANCES = "SELECT *, (SELECT json_group_array(" + EntityMapper.CHECK + """
+    private static final String INSTANCES = "SELECT *, (SELECT json_group_array(" + Columns.CHECK + """
                 ) FROM checks c WHERE c.instance_id = s.instance_id) AS checks,
                 instance_id IN (SELECT instance_id FROM healthy_instances WHERE namespace = :namespace %s) AS chosen
             FROM service_instances s WHERE namespace = :namespace %s ORDER BY instance_id""";
@@ -63,13 +62,13 @@ public final class CatalogReader implements CatalogSource {
         return rows.stream()
                 .map(row -> EntityMapper.instance(
                         row,
-                        nodes.computeIfAbsent(CatalogRow.text(row, "node_id"), EntityMapper::unknownNode),
+                        nodes.computeIfAbsent(Columns.text(row, "node_id"), EntityMapper::unknownNode),
                         standing(row),
                         row.getBoolean("chosen")))
                 .toList();
     }
 
     private static Standing standing(Row row) {
-        return Standing.valueOf(CatalogRow.text(row, "standing"));
+        return Standing.valueOf(Columns.text(row, "standing"));
     }
 }

@@ -1,8 +1,8 @@
 package dev.corrosion.discovery.consul;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
-import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;

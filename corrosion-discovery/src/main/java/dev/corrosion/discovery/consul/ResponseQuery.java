@@ -1,6 +1,5 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.discovery.internal.CatalogView;
 import org.jspecify.annotations.Nullable;
 
 /** Query for the content of a response. Executed again after each change while a client is waiting. */

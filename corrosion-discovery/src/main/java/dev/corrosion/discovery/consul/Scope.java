@@ -1,8 +1,8 @@
 package dev.corrosion.discovery.consul;
 
 import dev.corrosion.discovery.ServiceName;
-import dev.corrosion.discovery.internal.Catalog;
-import dev.corrosion.discovery.internal.SnapshotMap;
+import dev.corrosion.discovery.catalog.Catalog;
+import dev.corrosion.discovery.catalog.SnapshotMap;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.discovery.internal.LookupMemory;
+import dev.corrosion.discovery.catalog.LookupMemory;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.internal.Sha256;
 import java.util.HexFormat;

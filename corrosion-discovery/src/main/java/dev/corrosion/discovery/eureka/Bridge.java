@@ -1,11 +1,11 @@
 package dev.corrosion.discovery.eureka;
 
 import dev.corrosion.OverloadedException;
+import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.eureka.Instance.Name;
 import dev.corrosion.discovery.eureka.Instance.Status;
 import dev.corrosion.discovery.eureka.Registration.Origin;
 import dev.corrosion.discovery.eureka.Registration.State;
-import dev.corrosion.discovery.internal.Catalog;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;

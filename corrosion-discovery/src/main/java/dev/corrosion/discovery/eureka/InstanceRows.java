@@ -1,16 +1,16 @@
 package dev.corrosion.discovery.eureka;
 
-import static dev.corrosion.discovery.internal.CatalogRow.text;
+import static dev.corrosion.discovery.catalog.Columns.text;
 
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogTables;
-import dev.corrosion.discovery.ManagementMetadata;
+import dev.corrosion.discovery.catalog.Columns;
+import dev.corrosion.discovery.catalog.ManagementMetadata;
 import dev.corrosion.discovery.eureka.Instance.Name;
 import dev.corrosion.discovery.eureka.Instance.Status;
 import dev.corrosion.discovery.eureka.Registration.Origin;
 import dev.corrosion.discovery.eureka.Registration.State;
-import dev.corrosion.discovery.internal.EntityMapper;
 import dev.corrosion.internal.AddressText;
 import dev.corrosion.internal.Sha256;
 import dev.corrosion.spring.StandardJsonParser;
@@ -54,7 +54,7 @@ final class InstanceRows {
     /** Returns the query for the rows of an ID, in all applications and with all owners. */
     static Statement select(String namespace, String id) {
         return Statement.of(
-                "SELECT s.*, json_array(" + EntityMapper.CHECK + ") AS checks FROM services s"
+                "SELECT s.*, json_array(" + Columns.CHECK + ") AS checks FROM services s"
                         + " CROSS JOIN checks c ON c.instance_id = s.instance_id AND c.check_id = ?"
                         + " WHERE s.instance_id BETWEEN ? AND ? AND +s.namespace = ?",
                 CHECK,
@@ -134,7 +134,7 @@ final class InstanceRows {
         return columns;
     }
 
-    /** Reads any row of the catalogue, with a column {@code checks} as {@link EntityMapper} describes it. */
+    /** Reads any row of the catalogue, with a column {@code checks} as {@link Columns#CHECK} describes it. */
     static Registration read(Row row) {
         Registration registered = CatalogTables.EUREKA.equals(row.get("source")) ? readRegistered(row) : null;
         return registered == null ? registration(row, other(row), Origin.OTHER, State.INTACT) : registered;
@@ -145,7 +145,7 @@ final class InstanceRows {
             for (Object check : StandardJsonParser.INSTANCE.parseList(text(row, "checks"))) {
                 if (check instanceof List<?> columns && CHECK.equals(columns.get(0))) {
                     Map<String, Object> fields = StandardJsonParser.INSTANCE.parseMap(String.valueOf(columns.get(4)));
-                    fields.put(InstanceFields.METADATA, EntityMapper.map(text(row, "metadata")));
+                    fields.put(InstanceFields.METADATA, Columns.map(text(row, "metadata")));
                     Instance read = InstanceFields.read(fields, 0);
                     // A client cannot register the override UNKNOWN, but an operator can set it.
                     Status override = Status.find(String.valueOf(fields.get(InstanceFields.OVERRIDE)));
@@ -177,22 +177,22 @@ final class InstanceRows {
                 state,
                 text(row, "instance_id"),
                 text(row, "node_id"),
-                EntityMapper.number(row, "registered_at"),
-                EntityMapper.number(row, "updated_at"));
+                Columns.number(row, "registered_at"),
+                Columns.number(row, "updated_at"));
     }
 
     /** Describes an instance that was registered in another way. Its key is its ID, since only that is unique. */
     private static Instance other(Row row) {
         String service = text(row, "service");
         String host = text(row, "host");
-        int port = (int) EntityMapper.number(row, "port");
-        Map<String, String> metadata = EntityMapper.metadata(row);
+        int port = (int) Columns.number(row, "port");
+        Map<String, String> metadata = Columns.metadata(row);
         boolean secure = Boolean.parseBoolean(metadata.get("secure"));
-        List<String> tags = EntityMapper.tags(text(row, "tags"));
+        List<String> tags = Columns.tags(text(row, "tags"));
         if (!tags.isEmpty()) {
             metadata.put("tags", String.join(",", tags));
         }
-        if (EntityMapper.number(row, "weight") > 1) {
+        if (Columns.number(row, "weight") > 1) {
             metadata.put("weight", text(row, "weight"));
         }
         String scheme = secure ? "https" : "http";
@@ -209,7 +209,7 @@ final class InstanceRows {
                 new Name(service, text(row, "instance_id")),
                 Objects.requireNonNullElse(Status.find(text(row, "status")), Status.DOWN),
                 null,
-                Math.max(0, EntityMapper.number(row, "updated_at")),
+                Math.max(0, Columns.number(row, "updated_at")),
                 new Instance.Endpoint(port, !secure, secure ? port : 443, secure),
                 Instance.Lease.DEFAULT,
                 Map.copyOf(texts),

@@ -1,6 +1,6 @@
 package dev.corrosion.discovery.eureka;
 
-import dev.corrosion.discovery.foreign.DaemonThreads;
+import dev.corrosion.discovery.catalog.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.foreign;
 
+import dev.corrosion.discovery.catalog.DaemonThreads;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;

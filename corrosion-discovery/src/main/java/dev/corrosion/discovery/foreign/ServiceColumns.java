@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.foreign;
 
+import dev.corrosion.discovery.catalog.Maintenance;
 import dev.corrosion.spring.StandardJsonParser;
 import java.util.List;
 import java.util.Map;

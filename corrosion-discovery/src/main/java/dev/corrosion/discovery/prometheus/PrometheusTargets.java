@@ -2,12 +2,12 @@ package dev.corrosion.discovery.prometheus;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.ServiceName;
+import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.discovery.catalog.LookupMemory;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.CatalogReader;
 import dev.corrosion.discovery.consul.CatalogSource;
-import dev.corrosion.discovery.internal.CatalogView;
-import dev.corrosion.discovery.internal.LiveCatalog;
-import dev.corrosion.discovery.internal.LookupMemory;
+import dev.corrosion.discovery.consul.CatalogView;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;

@@ -1,6 +1,6 @@
 package dev.corrosion.discovery.prometheus;
 
-import dev.corrosion.discovery.ManagementMetadata;
+import dev.corrosion.discovery.catalog.ManagementMetadata;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.internal.AddressText;
 import java.util.LinkedHashMap;

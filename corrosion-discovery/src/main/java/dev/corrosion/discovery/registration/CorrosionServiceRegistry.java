@@ -6,7 +6,7 @@ import dev.corrosion.Internal;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.ServiceStatus;
-import dev.corrosion.discovery.internal.LiveCatalog;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.registration.CatalogWriter.DeregistrationResult;
 import java.time.Clock;
 import java.time.Duration;

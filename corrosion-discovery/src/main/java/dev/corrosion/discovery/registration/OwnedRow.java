@@ -6,7 +6,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
-import dev.corrosion.discovery.InstanceKey;
+import dev.corrosion.discovery.catalog.InstanceKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.consul.ConsulAgentApi;
-import dev.corrosion.discovery.internal.LiveCatalog;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import dev.corrosion.http.ApiExtension;

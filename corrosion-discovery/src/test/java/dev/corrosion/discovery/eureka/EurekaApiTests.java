@@ -13,7 +13,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.ServiceRows;
-import dev.corrosion.discovery.internal.LiveCatalog;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.spring.LiveStreams;
 import java.io.ByteArrayInputStream;
 import java.net.DatagramSocket;

@@ -2,7 +2,7 @@ package dev.corrosion.dns.zone;
 
 import dev.corrosion.discovery.CatalogService;
 import dev.corrosion.discovery.ServiceName;
-import dev.corrosion.discovery.internal.SnapshotMap;
+import dev.corrosion.discovery.catalog.SnapshotMap;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.HashSet;

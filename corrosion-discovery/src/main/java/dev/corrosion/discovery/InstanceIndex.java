@@ -1,0 +1,172 @@
+package dev.corrosion.discovery;
+
+import dev.corrosion.discovery.catalog.SnapshotMap;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.client.ServiceInstance;
+
+/** The instances of one namespace as discovery clients get them, by service. Immutable; shares unchanged parts with the last one. */
+final class InstanceIndex {
+
+    static final InstanceIndex EMPTY = new InstanceIndex(SnapshotMap.empty(), SnapshotMap.empty(), List.of());
+
+    private final SnapshotMap<ServiceEntry> servicesByKey;
+
+    /** Services by registered name, where that differs from the normalized name. */
+    private final SnapshotMap<ServiceEntry> servicesByName;
+
+    /** Null until it is asked for. */
+    private volatile @Nullable List<String> serviceNames;
+
+    private InstanceIndex(
+            SnapshotMap<ServiceEntry> servicesByKey,
+            SnapshotMap<ServiceEntry> servicesByName,
+            @Nullable List<String> serviceNames) {
+        this.servicesByKey = servicesByKey;
+        this.servicesByName = servicesByName;
+        this.serviceNames = serviceNames;
+    }
+
+    /**
+     * A service and its instances.
+     *
+     * @param name registered name; if instances spell it differently, the first spelling in natural order
+     * @param instances all instances with their standing, sorted by instance ID
+     * @param selected instances returned to callers, in the same order
+     */
+    record ServiceEntry(String name, List<InstanceEntry> instances, List<ServiceInstance> selected)
+            implements CatalogService {
+
+        static final ServiceEntry NONE = new ServiceEntry("", List.of(), List.of());
+
+        @Override
+        public List<CorrosionServiceInstance> candidates() {
+            return InstanceSelector.candidates(instances);
+        }
+    }
+
+    /**
+     * An instance.
+     *
+     * @param callable whether it has a valid host and port
+     */
+    record InstanceEntry(CorrosionServiceInstance instance, boolean callable) {}
+
+    /** Returns a copy with one service replaced. An entry without instances removes its service. */
+    InstanceIndex withService(String key, ServiceEntry entry) {
+        ServiceEntry before = servicesByKey.getOrDefault(key, ServiceEntry.NONE);
+        boolean exists = !entry.instances().isEmpty();
+        SnapshotMap<ServiceEntry> byName =
+                before.instances().isEmpty() ? servicesByName : servicesByName.with(before.name(), null);
+        boolean sameNames = before.selected().isEmpty()
+                ? entry.selected().isEmpty()
+                : !entry.selected().isEmpty() && before.name().equals(entry.name());
+        return new InstanceIndex(
+                servicesByKey.with(key, exists ? entry : null),
+                exists && !key.equals(entry.name()) ? byName.with(entry.name(), entry) : byName,
+                sameNames ? serviceNames : null);
+    }
+
+    /** Returns the services by {@linkplain ServiceName#normalize normalized name}. */
+    @SuppressWarnings("unchecked") // the map is immutable
+    Map<String, CatalogService> services() {
+        return (Map<String, CatalogService>) (Map<String, ? extends CatalogService>) servicesByKey;
+    }
+
+    /** Returns the sorted names of the services that have callable instances. */
+    List<String> serviceNames() {
+        List<String> names = serviceNames;
+        if (names == null) {
+            names = servicesByKey.values().stream()
+                    .filter(entry -> !entry.selected().isEmpty())
+                    .map(ServiceEntry::name)
+                    .sorted()
+                    .toList();
+            serviceNames = names;
+        }
+        return names;
+    }
+
+    /** Returns a service by any spelling of its name. Does not allocate if the name is spelled as registered. */
+    ServiceEntry service(String serviceId) {
+        ServiceEntry entry = servicesByKey.get(serviceId);
+        if (entry == null) {
+            entry = servicesByName.get(serviceId);
+        }
+        if (entry == null) {
+            entry = servicesByKey.get(ServiceName.normalize(serviceId));
+        }
+        return entry == null ? ServiceEntry.NONE : entry;
+    }
+
+    /** Returns the callable instances of a service. Does not allocate if the name is spelled as registered. */
+    List<ServiceInstance> instances(String serviceId) {
+        return service(serviceId).selected();
+    }
+
+    /** Returns one event for each service whose callable instances differ from an earlier snapshot, sorted by name. */
+    List<ServiceChangedEvent> changesSince(InstanceIndex earlier) {
+        return SnapshotMap.changedKeys(earlier.servicesByKey, servicesByKey).stream()
+                .map(key -> change(
+                        earlier.servicesByKey.getOrDefault(key, ServiceEntry.NONE),
+                        servicesByKey.getOrDefault(key, ServiceEntry.NONE)))
+                .flatMap(Optional::stream)
+                .sorted(Comparator.comparing(ServiceChangedEvent::serviceId))
+                .toList();
+    }
+
+    private static Optional<ServiceChangedEvent> change(ServiceEntry before, ServiceEntry after) {
+        return after.selected().equals(before.selected())
+                ? Optional.empty()
+                : Optional.of(change(
+                        (after.instances().isEmpty() ? before : after).name(), before.selected(), after.selected()));
+    }
+
+    private static ServiceChangedEvent change(
+            String service, List<ServiceInstance> before, List<ServiceInstance> after) {
+        // Instances that share an ID are told apart by their address.
+        Set<String> shared = sharedIds(before);
+        shared.addAll(sharedIds(after));
+        Function<ServiceInstance, String> identity =
+                one -> shared.contains(id(one)) ? id(one) + " " + one.getUri() : id(one);
+        Map<String, ServiceInstance> old = byId(before, identity);
+        Map<String, ServiceInstance> now = byId(after, identity);
+        return new ServiceChangedEvent(
+                service,
+                after,
+                after.stream().filter(i -> !old.containsKey(identity.apply(i))).toList(),
+                before.stream().filter(i -> !now.containsKey(identity.apply(i))).toList(),
+                after.stream()
+                        .filter(i -> old.containsKey(identity.apply(i)) && !i.equals(old.get(identity.apply(i))))
+                        .toList());
+    }
+
+    private static Map<String, ServiceInstance> byId(
+            List<ServiceInstance> instances, Function<ServiceInstance, String> identity) {
+        Map<String, ServiceInstance> byId = new HashMap<>();
+        instances.forEach(instance -> byId.put(identity.apply(instance), instance));
+        return byId;
+    }
+
+    private static String id(ServiceInstance instance) {
+        return String.valueOf(instance.getInstanceId());
+    }
+
+    private static Set<String> sharedIds(List<ServiceInstance> instances) {
+        Set<String> seen = new HashSet<>();
+        Set<String> shared = new HashSet<>();
+        for (ServiceInstance instance : instances) {
+            if (!seen.add(id(instance))) {
+                shared.add(id(instance));
+            }
+        }
+        return shared;
+    }
+}

@@ -1,0 +1,140 @@
+package dev.corrosion.discovery.catalog;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.Corrosion;
+import dev.corrosion.Statement;
+import dev.corrosion.discovery.CatalogTables;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Schedulers;
+import reactor.util.retry.Retry;
+
+/**
+ * Reads the catalogue from the database and follows its changes: instances and members. One query has the instances
+ * with their checks, so that none is callable between the arrival of its row and that of its critical check.
+ */
+final class CatalogFeed {
+
+    private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(200);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(10);
+
+    private static final String COLUMNS = "service, service_group, node_id, node_started, host, port, secure, scheme,"
+            + " zone, version, weight, tags, metadata, source, status, status_detail";
+
+    private static final String OF_NAMESPACE = select(COLUMNS)
+            + ", count(c.check_id) AS critical"
+            + " FROM services s LEFT JOIN checks c ON c.instance_id = s.instance_id AND " + CatalogTables.CRITICAL
+            + " WHERE s.namespace = ? GROUP BY s.instance_id";
+
+    /** Without this order of the checks, the whole query would run after each change. */
+    private static final String COMPLETE = select(COLUMNS + ", namespace, registered_at, updated_at")
+            + ", count(CASE WHEN " + CatalogTables.CRITICAL + " THEN 1 END) AS critical,"
+            + " json_group_array(" + Columns.CHECK + " ORDER BY " + Columns.CHECK + ")"
+            + " FILTER (WHERE c.check_id IS NOT NULL) AS checks"
+            + " FROM services s LEFT JOIN checks c ON c.instance_id = s.instance_id GROUP BY s.instance_id";
+
+    private static final String MEMBERS_WITH_MACHINES =
+            "SELECT c.id, c.state, c.started_at, c.since, c.name, c.host, c.port, " + Columns.NODE
+                    + " FROM corrosion_members c LEFT JOIN machines m ON m.node_id = c.id";
+
+    private final Corrosion corrosion;
+    private final @Nullable String namespace;
+    private final Statement services;
+    private final Statement members;
+    private final AtomicLong revisions = new AtomicLong();
+
+    /** @param versions for some actors, a version up to which the snapshot has all of their transactions */
+    record Update(Catalog catalog, Map<ActorId, Long> versions) {}
+
+    /** @param namespace the only one to read; null for all, with the details of checks and machines */
+    CatalogFeed(Corrosion corrosion, @Nullable String namespace) {
+        this.corrosion = corrosion;
+        this.namespace = namespace;
+        this.services = namespace == null ? Statement.of(COMPLETE) : Statement.of(OF_NAMESPACE, namespace);
+        this.members = Statement.of(namespace == null ? MEMBERS_WITH_MACHINES : NodeAvailability.QUERY);
+    }
+
+    /** Each group is one instance. With columns outside of an aggregate, the whole query would run after each change. */
+    private static String select(String columns) {
+        return Arrays.stream(columns.split(", "))
+                .map(column -> "max(s." + column + ") AS " + column)
+                .collect(Collectors.joining(", ", "SELECT s.instance_id, ", ""));
+    }
+
+    boolean hasAllNamespaces() {
+        return namespace == null;
+    }
+
+    boolean covers(String name) {
+        return namespace == null || namespace.equals(name);
+    }
+
+    private CatalogBuilder builder() {
+        return new CatalogBuilder(
+                row -> namespace == null ? row.get("namespace") : namespace, revisions::incrementAndGet);
+    }
+
+    /** Reads the current catalogue. Blocks while SQLite runs the queries. */
+    Catalog read() {
+        CatalogBuilder builder = builder();
+        builder.applyMembers(corrosion.query(members));
+        builder.applyServices(RowChanges.ofCompleteResult(corrosion.query(services)));
+        return Objects.requireNonNull(builder.build());
+    }
+
+    /**
+     * Emits the catalogue on subscription and after each change. Never completes: retries after errors, and resumes when a
+     * stopped node is started again.
+     *
+     * @param onFailure called with the cause whenever changes cannot be followed
+     */
+    Flux<Update> follow(Consumer<Throwable> onFailure) {
+        return Flux.defer(() -> new Attempt().updates())
+                .onErrorResume(RowChanges.NodeStoppedException.class, nodeStopped -> {
+                    onFailure.accept(nodeStopped);
+                    return Flux.empty();
+                })
+                .repeatWhen(
+                        ends -> ends.concatMap(end -> corrosion.live(members).take(1)))
+                .retryWhen(Retry.backoff(Long.MAX_VALUE, MIN_RETRY_DELAY)
+                        .maxBackoff(MAX_RETRY_DELAY)
+                        .transientErrors(true)
+                        .scheduler(Schedulers.boundedElastic()) // a retry reads the database
+                        .doBeforeRetry(retry -> onFailure.accept(retry.failure())));
+    }
+
+    /** One pair of subscriptions. */
+    private final class Attempt {
+
+        private final CatalogBuilder builder = builder();
+        private final Map<ActorId, Long> versions = new HashMap<>();
+
+        Flux<Update> updates() {
+            Flux<Runnable> instances = RowChanges.subscribe(corrosion, services).map(step -> () -> apply(step));
+            Flux<Runnable> nodes = corrosion.live(members).map(rows -> () -> builder.applyMembers(rows));
+            // Live queries do not complete when the node stops.
+            Flux<Runnable> rows = instances.concatWith(Flux.error(RowChanges.NodeStoppedException::new));
+            return Flux.merge(rows, nodes).handle((change, out) -> {
+                change.run();
+                Catalog now = builder.build();
+                if (now != null) {
+                    out.next(new Update(now, Map.copyOf(versions)));
+                    versions.clear();
+                }
+            });
+        }
+
+        private void apply(RowChanges step) {
+            builder.applyServices(step);
+            step.versions().forEach((actor, version) -> versions.merge(actor, version, Math::max));
+        }
+    }
+}

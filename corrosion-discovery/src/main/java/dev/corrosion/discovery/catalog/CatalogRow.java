@@ -1,0 +1,70 @@
+package dev.corrosion.discovery.catalog;
+
+import static dev.corrosion.discovery.catalog.Columns.text;
+
+import dev.corrosion.Row;
+import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.ServiceStatus;
+import dev.corrosion.discovery.Standing;
+import java.util.regex.Pattern;
+
+/**
+ * Row of an instance, with what the view {@code service_instances} adds. Any program may write to the table,
+ * so invalid values are expected.
+ *
+ * @param row its columns; the object that the subscription keeps as well
+ * @param service name of its service as it was written
+ * @param tags its tags as JSON
+ * @param callable whether host and port are valid
+ */
+public record CatalogRow(
+        Row row, String id, String service, String tags, String nodeId, boolean callable, Standing standing) {
+
+    private static final Pattern HOST = Pattern.compile("[]\\[A-Za-z0-9._:%-]+");
+    private static final int MAX_PORT = 65_535;
+
+    /** Returns a row whose standing is not known yet. */
+    static CatalogRow of(Row row) {
+        return new CatalogRow(
+                row,
+                text(row, "instance_id"),
+                text(row, "service"),
+                text(row, "tags"),
+                text(row, "node_id"),
+                isCallable(row),
+                Standing.OUT);
+    }
+
+    public static boolean hasValidHost(Row row) {
+        return row.get("host") instanceof String host && HOST.matcher(host).matches();
+    }
+
+    public static boolean isCallable(Row row) {
+        return hasValidHost(row) && row.get("port") instanceof Long port && port > 0 && port <= MAX_PORT;
+    }
+
+    /** Returns this row with the standing that follows from its status, its checks and its node. */
+    CatalogRow on(NodeAvailability nodes) {
+        Standing now = standing(nodes);
+        return now == standing ? this : new CatalogRow(row, id, service, tags, nodeId, callable, now);
+    }
+
+    private Standing standing(NodeAvailability nodes) {
+        Object status = row.get("status");
+        boolean unhealthy = ServiceStatus.DOWN.name().equals(status)
+                && text(row, "status_detail").startsWith(CatalogTables.UNHEALTHY);
+        if (!(unhealthy || ServiceStatus.UP.name().equals(status)) || row.getLong("critical") > 0) {
+            return Standing.OUT;
+        }
+        Object source = row.get("source");
+        if (CatalogTables.EUREKA.equals(source)) {
+            return unhealthy ? Standing.KEPT : Standing.UP;
+        }
+        boolean ofClient = CatalogTables.CLIENT.equals(source);
+        if (ofClient && !nodes.byId().containsKey(nodeId)) {
+            return Standing.KEPT; // its agent may have been replaced before this node joined
+        }
+        Standing ofNode = nodes.standing(nodeId, row.get("node_started"), ofClient || CatalogTables.API.equals(source));
+        return unhealthy && ofNode != Standing.OUT ? Standing.KEPT : ofNode;
+    }
+}

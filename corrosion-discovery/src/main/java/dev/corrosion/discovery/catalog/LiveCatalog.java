@@ -1,0 +1,246 @@
+package dev.corrosion.discovery.catalog;
+
+import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
+import dev.corrosion.OverloadedException;
+import dev.corrosion.WriteResult;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * The catalogue in memory. It is read once and then updated by subscriptions. If these fail, the last snapshot is kept and they
+ * are retried. There is no snapshot while a node that has just started is {@linkplain Corrosion#unavailable unavailable}.
+ * Thread-safe.
+ */
+public final class LiveCatalog implements AutoCloseable {
+
+    /** Longer than the first node of a cluster looks for others by default. */
+    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final int POLLS_PER_STATUS = 100;
+
+    private static final Logger log = LoggerFactory.getLogger(LiveCatalog.class);
+
+    private final Corrosion corrosion;
+    private final CatalogFeed feed;
+    private final List<Consumer<Catalog>> listeners = new CopyOnWriteArrayList<>();
+    private final AppliedVersions applied = new AppliedVersions();
+    private final Sinks.Empty<Void> loaded = Sinks.empty();
+    private volatile Disposable subscription = Disposables.disposed();
+    private volatile boolean closed = true;
+    private volatile @Nullable Catalog catalog;
+    private volatile @Nullable Throwable failure;
+
+    /** Whether the catalogue has been read since the node was last unavailable. */
+    private volatile boolean complete;
+
+    /** Whether the current failure has been logged as a warning. */
+    private volatile boolean warned;
+
+    private LiveCatalog(Corrosion corrosion, @Nullable String namespace) {
+        this.corrosion = corrosion;
+        this.feed = new CatalogFeed(corrosion, namespace);
+        start();
+    }
+
+    /** Follows all namespaces, with the details of checks and machines. Blocks while SQLite runs the queries. */
+    public static LiveCatalog complete(Corrosion corrosion) {
+        return new LiveCatalog(corrosion, null);
+    }
+
+    /** Follows what discovery clients need of one namespace. Blocks while SQLite runs the queries. */
+    public static LiveCatalog ofNamespace(Corrosion corrosion, String namespace) {
+        return new LiveCatalog(corrosion, namespace);
+    }
+
+    /** Follows the catalogue again after {@link #close}; has no effect otherwise. */
+    public void start() {
+        if (!closed) {
+            return;
+        }
+        boolean available = corrosion.unavailable().isEmpty();
+        if (available) {
+            read();
+        }
+        subscription = availability()
+                .startWith(available)
+                .distinctUntilChanged()
+                .<Runnable>switchMap(now -> now
+                        ? feed.follow(this::onFailure).map(update -> () -> update(update))
+                        : Mono.just(() -> complete = false))
+                .subscribe(Runnable::run);
+        closed = false;
+    }
+
+    /** Polls until the node is synced. One that has given up on its seed nodes is unavailable again while it installs a snapshot. */
+    private Flux<Boolean> availability() {
+        return Flux.interval(POLL, Schedulers.boundedElastic())
+                .takeWhile(tick -> tick % POLLS_PER_STATUS != 0 || !isSynced())
+                .map(tick -> corrosion.unavailable().isEmpty())
+                .concatWithValues(true);
+    }
+
+    private boolean isSynced() {
+        try {
+            return corrosion.status().activity().sync().synced();
+        } catch (RuntimeException stopped) {
+            return false;
+        }
+    }
+
+    /** A node with the HTTP API must start even if its catalogue does not fit, so that rows can be deleted through it. */
+    private void read() {
+        try {
+            update(new CatalogFeed.Update(feed.read(), Map.of()));
+        } catch (CorrosionException e) {
+            if (!feed.hasAllNamespaces()) {
+                throw e;
+            }
+            onFailure(e);
+        }
+    }
+
+    /** Returns the latest snapshot, or null if there is none yet. */
+    public @Nullable Catalog latest() {
+        return catalog;
+    }
+
+    /** Returns whether the listeners have a snapshot with the data of the cluster. */
+    public boolean isComplete() {
+        return complete && corrosion.unavailable().isEmpty();
+    }
+
+    /**
+     * Returns the latest snapshot for a request by HTTP. One that is not being updated would give answers that look right, while
+     * the client could ask another node.
+     *
+     * @throws OverloadedException for status 503, if there is a {@link #problem}
+     */
+    public Catalog current() {
+        CorrosionException problem = problem();
+        if (problem != null) {
+            throw new OverloadedException(String.valueOf(problem.getMessage()));
+        }
+        return Objects.requireNonNull(catalog);
+    }
+
+    /** Returns why there is no complete snapshot, or why it is not being updated; null if all is well. */
+    public @Nullable CorrosionException problem() {
+        Throwable cause = closed ? new RowChanges.NodeStoppedException() : failure;
+        if (!isComplete()) {
+            return notLoaded();
+        }
+        return cause == null
+                ? null
+                : new CorrosionException("The service catalogue is not being updated: " + cause.getMessage(), cause);
+    }
+
+    /** Completes on a thread that may block when the listeners have a snapshot. Fails with the reason after 10 s. */
+    public Mono<Void> whenLoaded() {
+        return loaded.asMono()
+                .timeout(LOAD_TIMEOUT, Mono.error(this::notLoaded))
+                .publishOn(Schedulers.boundedElastic());
+    }
+
+    /** Returns the exception for a lookup that cannot wait for the first snapshot. */
+    public CorrosionException notLoaded() {
+        Throwable cause = failure;
+        return new CorrosionException(
+                "The service catalogue is unavailable, because "
+                        + corrosion
+                                .unavailable()
+                                .orElse(
+                                        cause == null
+                                                ? "it has not been read yet"
+                                                : "reading it failed: " + cause.getMessage())
+                        + ". With corrosion.readiness.wait-for=synced, the application waits for it before it accepts traffic",
+                cause);
+    }
+
+    /** Returns whether the snapshots have the services of a namespace. */
+    public boolean covers(String namespace) {
+        return feed.covers(namespace);
+    }
+
+    /**
+     * Completes when the listeners have a snapshot with a transaction that has changed instances or their checks. Callers must
+     * limit their wait: if another transaction undoes it at once, no change is reported.
+     */
+    public Mono<Void> whenApplied(WriteResult write) {
+        return problem() != null ? Mono.empty() : applied.when(write.actorId(), write.version());
+    }
+
+    /**
+     * Calls a listener with the latest snapshot, and then with each new one on the thread that applies all changes. The listener
+     * must not block.
+     */
+    public synchronized Disposable listen(Consumer<Catalog> listener) {
+        Catalog now = catalog;
+        if (now != null) {
+            listener.accept(now);
+        }
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    /** Stops following changes. */
+    @Override
+    public void close() {
+        closed = true;
+        subscription.dispose();
+    }
+
+    private void onFailure(Throwable cause) {
+        if (cause instanceof RowChanges.NodeStoppedException) {
+            log.debug("The service catalogue is not updated until the node is started again");
+        } else if (warned) {
+            log.debug("Retry of the service catalogue's subscriptions failed", cause);
+        } else {
+            log.warn(
+                    "Failed to follow changes of the service catalogue; until a retry succeeds, discovery clients and DNS use the"
+                            + " last snapshot, and lookups by HTTP get status 503: {}",
+                    cause.getMessage(),
+                    cause);
+            warned = true;
+        }
+        failure = cause;
+    }
+
+    private void update(CatalogFeed.Update update) {
+        if (warned) {
+            log.info("The service catalogue is being updated again");
+            warned = false;
+        }
+        synchronized (this) {
+            catalog = update.catalog();
+            failure = null;
+            listeners.forEach(listener -> tell(listener, update.catalog()));
+            complete = true;
+        }
+        loaded.tryEmitEmpty();
+        applied.advance(update.versions());
+    }
+
+    /** An exception would end the subscription for all. */
+    private static void tell(Consumer<Catalog> listener, Catalog now) {
+        try {
+            listener.accept(now);
+        } catch (RuntimeException e) {
+            log.error("Failed to pass on a change of the service catalogue", e);
+        }
+    }
+}

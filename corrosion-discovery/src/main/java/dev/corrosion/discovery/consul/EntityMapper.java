@@ -1,0 +1,113 @@
+package dev.corrosion.discovery.consul;
+
+import static dev.corrosion.discovery.catalog.Columns.number;
+import static dev.corrosion.discovery.catalog.Columns.putUnlessEmpty;
+import static dev.corrosion.discovery.catalog.Columns.text;
+
+import dev.corrosion.Row;
+import dev.corrosion.discovery.Standing;
+import dev.corrosion.discovery.catalog.Columns;
+import dev.corrosion.discovery.catalog.Maintenance;
+import dev.corrosion.discovery.consul.CatalogEntities.Check;
+import dev.corrosion.discovery.consul.CatalogEntities.Instance;
+import dev.corrosion.discovery.consul.CatalogEntities.Node;
+import dev.corrosion.spring.StandardJsonParser;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.IntFunction;
+
+/** Converts rows to the entries of Consul's API and of Prometheus' targets. */
+final class EntityMapper {
+
+    private EntityMapper() {}
+
+    /** Converts the columns {@link Columns#NODE}. */
+    static Node node(Row row, Standing standing) {
+        Map<String, String> metadata = Columns.map(text(row, "node_metadata"));
+        putUnlessEmpty(metadata, "region", text(row, "node_region"));
+        putUnlessEmpty(metadata, "zone", text(row, "node_zone"));
+        putUnlessEmpty(metadata, "version", text(row, "node_version"));
+        return new Node(
+                text(row, "node_id"),
+                text(row, "node_name"),
+                text(row, "node_host"),
+                status(standing),
+                metadata,
+                number(row, "node_changed"));
+    }
+
+    /** Returns the node of an instance that membership does not know. */
+    static Node unknownNode(String id) {
+        return new Node(id, id, "", "critical", Map.of(), 0);
+    }
+
+    private static String status(Standing standing) {
+        return switch (standing) {
+            case UP -> "passing";
+            case SUSPECT, KEPT -> "warning";
+            case OUT -> "critical";
+        };
+    }
+
+    /** Converts the columns of {@code services}, and a column {@code checks} with an array of {@link Columns#CHECK}. */
+    static Instance instance(Row row, Node node, Standing standing, boolean chosen) {
+        List<Check> checks = new ArrayList<>();
+        checks.add(
+                new Check("standing", "Availability of the instance", "", status(standing), standing.name(), "", true));
+        String state = text(row, "status");
+        String id = text(row, "instance_id");
+        if (state.equals("OUT_OF_SERVICE")) {
+            Maintenance maintenance = Maintenance.parse(text(row, "status_detail"));
+            if (maintenance.node() != null) {
+                checks.add(Check.nodeMaintenance(maintenance.node()));
+            }
+            if (maintenance.service() != null) {
+                checks.add(Check.maintenance(id, maintenance.service()));
+            }
+        } else if (text(row, "source").isEmpty() || !state.equals("UP")) {
+            checks.add(new Check(
+                    "service:" + id,
+                    "Service '" + text(row, "service") + "' check",
+                    "",
+                    state.equals("UP") ? "passing" : "critical",
+                    text(row, "status_detail"),
+                    "",
+                    false));
+        }
+        StandardJsonParser.INSTANCE.parseList(text(row, "checks")).stream()
+                .map(check -> check((List<?>) check))
+                .sorted(Comparator.comparing(Check::id))
+                .forEach(checks::add);
+        return new Instance(
+                node,
+                id,
+                text(row, "service"),
+                text(row, "namespace"),
+                Columns.tags(text(row, "tags")),
+                text(row, "host"),
+                number(row, "port"),
+                Columns.metadata(row),
+                Math.max(1, number(row, "weight")),
+                chosen,
+                List.copyOf(checks),
+                number(row, "registered_at"),
+                number(row, "updated_at"));
+    }
+
+    private static Check check(List<?> columns) {
+        IntFunction<String> text = index -> Objects.toString(columns.get(index), "");
+        String id = text.apply(0);
+        Map<String, String> definition = Columns.map(text.apply(4));
+        return new Check(
+                id,
+                definition.getOrDefault("name", id),
+                definition.getOrDefault("notes", ""),
+                text.apply(2),
+                text.apply(3),
+                text.apply(1),
+                false);
+    }
+}
