@@ -71,7 +71,7 @@ public record TableOptions(
     /**
      * Replaces the options of all tables, inside the caller's transaction.
      *
-     * @return the tables whose options have changed; those that are replicated need a {@link Replica#refresh}
+     * @return the tables whose options have changed; those that are replicated need a {@link SchemaChanges#refresh}
      */
     public static Set<String> store(Connection connection, Map<String, TableOptions> declared) throws SQLException {
         Map<String, TableOptions> before = read(connection);

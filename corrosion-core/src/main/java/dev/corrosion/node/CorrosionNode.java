@@ -123,7 +123,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
         try {
             StartupState state = Futures.join(database.writeInternal(
                     connection -> StartupState.load(connection, replica, options, host.clock(), seeds.listsHolders())));
-            Transport transport = host.openTransport(options, binding, replica.actorId());
+            Transport transport = host.openTransport(options, binding, replica.own().id());
             try {
                 EventLoop loop = host.newLoop();
                 NodeCounters counters = new NodeCounters(loop::now);
@@ -416,7 +416,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
                         connection -> {
                             plan.complete(SchemaMigration.apply(
                                     connection,
-                                    context.replica(),
+                                    context.replica().schema(),
                                     schema,
                                     allowDestructive,
                                     options.application(),
@@ -463,7 +463,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
         if (options.waitForSync() == null) {
             return;
         }
-        WriteResult last = new WriteResult(actorId(), context.replica().version(), List.of(), List.of());
+        WriteResult last = new WriteResult(actorId(), context.replica().own().version(), List.of(), List.of());
         Acknowledgement wanted = Acknowledgement.byNodes(1).within(Duration.ofSeconds(1));
         for (int i = 0; i < LAST_WRITE_SECONDS; i++) {
             try {

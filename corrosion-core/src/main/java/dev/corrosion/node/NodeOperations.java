@@ -58,7 +58,7 @@ final class NodeOperations implements Operations {
     @Override
     public Map<ActorId, Long> appliedVersions() {
         return NodeSubscriptions.applied(
-                parts.context().replica(), parts.context().ledger());
+                parts.context().replica().own(), parts.context().ledger());
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.corrosion.node;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Timing;
+import dev.corrosion.crdt.OwnActor;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.ledger.Heads;
 import dev.corrosion.ledger.Ledger;
@@ -40,7 +41,7 @@ final class NodeSubscriptions {
                 database,
                 replica::tables,
                 table -> isObserved(table, replica),
-                () -> applied(replica, context.ledger()),
+                () -> applied(replica.own(), context.ledger()),
                 host.newExecutor("subscriptions", 1, queued),
                 host.newExecutor("queries", Subscriptions.SLOW_THREADS, queued),
                 host.subscribers(),
@@ -48,7 +49,7 @@ final class NodeSubscriptions {
                 context.loop()::schedule,
                 host::pause,
                 () -> new UUID(random.nextLong(), random.nextLong()),
-                new JournalSettings(journal(database.file()), host::openJournal, replica.actorId(), host.clock()),
+                new JournalSettings(journal(database.file()), host::openJournal, replica.own().id(), host.clock()),
                 options.subscriptions(),
                 meter(context.counters().timings)));
     }
@@ -74,9 +75,9 @@ final class NodeSubscriptions {
     }
 
     /** Returns the applied versions, including local ones that are not on disk yet, since snapshots contain them. */
-    static Map<ActorId, Long> applied(Replica replica, Ledger ledger) {
+    static Map<ActorId, Long> applied(OwnActor own, Ledger ledger) {
         Heads applied = ledger.applied();
-        long version = replica.version();
-        return version == 0 ? applied : applied.join(Map.of(replica.actorId(), version));
+        long version = own.version();
+        return version == 0 ? applied : applied.join(Map.of(own.id(), version));
     }
 }

@@ -36,15 +36,15 @@ record StartupState(Ledger ledger, List<MemberRecord> members, TombstoneCollecto
             throws SQLException {
         MemberStore.createTable(connection); // declared views may read it
         // Rows of a table that becomes replicated are changes of this actor, so this is a recorded transaction.
-        replica.begin(clock.instant());
+        replica.recorder().begin(clock.instant());
         SchemaMigration.apply(
                 connection,
-                replica,
+                replica.schema(),
                 options.schema(),
                 options.allowDestructiveSchema(),
                 options.application(),
                 clock.instant());
-        long version = replica.finish().version();
+        long version = replica.recorder().finish().version();
         if (options.cluster().bootstrap().isEmpty()) {
             JoiningMark.clear(connection);
         } else {
@@ -55,19 +55,19 @@ record StartupState(Ledger ledger, List<MemberRecord> members, TombstoneCollecto
         }
         PartialVersions.createTable(connection);
         Ledger.createTables(connection);
-        if (replica.previous().isPresent()) {
-            PreviousIdentity previous = replica.previous().get();
+        if (replica.own().previous().isPresent()) {
+            PreviousIdentity previous = replica.own().previous().get();
             log.warn(
                     "This node now has the identity {}; it was {} until its database turned out to be a copy",
-                    replica.actorId(),
+                    replica.own().id(),
                     previous.actorId());
             // If the database was an older copy, its own versions were recorded when that was detected; this does not
             // change them.
             Ledger.adopt(connection, previous.actorId(), previous.version());
             MemberStore.remove(connection, previous.actorId());
-            replica.forgetPrevious(connection);
+            replica.own().forgetPrevious(connection);
         }
-        Ledger ledger = Ledger.load(connection, replica.actorId(), Math.max(version, replica.version()));
+        Ledger ledger = Ledger.load(connection, replica.own().id(), Math.max(version, replica.own().version()));
         return new StartupState(
                 ledger,
                 MemberStore.load(connection),

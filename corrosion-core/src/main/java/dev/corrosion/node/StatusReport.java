@@ -39,7 +39,7 @@ final class StatusReport {
                 versions(database, parts.context().ledger());
         NodeActivity activity = ActivityReport.of(parts);
         return new NodeStatus(
-                parts.context().replica().actorId(),
+                parts.context().self(),
                 parts.context().options().name(),
                 parts.context().transport().address(),
                 parts.context().startedAt(),

@@ -2,7 +2,7 @@ package dev.corrosion.schema;
 
 import static dev.corrosion.sql.SqlNames.quote;
 
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.SchemaChanges;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.schema.PresentSchema.Item;
@@ -34,7 +34,7 @@ public final class KeptTables {
     private static final int MAX_TABLES = 1000;
 
     private final Connection connection;
-    private final Replica replica;
+    private final SchemaChanges replication;
     private final String application;
     private final PresentSchema present;
     private final SchemaMemory memory;
@@ -42,9 +42,9 @@ public final class KeptTables {
     private final Set<String> changed = new TreeSet<>();
 
     /** @param application name of this node's application */
-    public KeptTables(Connection connection, Replica replica, String application) throws SQLException {
+    public KeptTables(Connection connection, SchemaChanges replication, String application) throws SQLException {
         this.connection = connection;
-        this.replica = replica;
+        this.replication = replication;
         this.application = application;
         this.present = PresentSchema.read(connection);
         this.memory = SchemaMemory.read(connection);
@@ -65,20 +65,20 @@ public final class KeptTables {
 
     /** Replaces the tables that the first release cannot merge into by parked changes, and returns their names. */
     public Set<String> park() throws SQLException {
-        replica.beginSchemaChange(connection);
+        replication.begin(connection);
         try (Statement statement = connection.createStatement()) {
             for (String table : replicated) {
                 if (present.table(table).filter(Item::isKept).isPresent()
                         || TableColumns.read(connection, table).columns().stream()
                                 .anyMatch(TableColumns.Column::isRequired)) {
-                    replica.parked().parkAll(table);
-                    replica.drop(connection, table);
+                    replication.parked().parkAll(table);
+                    replication.drop(connection, table);
                     statement.execute("DROP TABLE " + quote(table));
                     changed.add(table);
                 }
             }
         }
-        replica.endSchemaChange(connection);
+        replication.end(connection);
         return changed;
     }
 
@@ -129,10 +129,10 @@ public final class KeptTables {
             }
         }
         if (!changed.isEmpty()) {
-            replica.endSchemaChange(connection);
+            replication.end(connection);
             log.info("Keeping tables that this application does not declare, read-only: {}", changed);
         }
-        replica.roles().contested(contested);
+        replication.roles().contested(contested);
     }
 
     private static boolean isContested(List<TableDeclaration> all) {
@@ -151,12 +151,12 @@ public final class KeptTables {
                 : !replicated.contains(there.name()) || there.sql().equals(sql) || staysOwn(there, declarations)) {
             return;
         }
-        replica.beginSchemaChange(connection);
+        replication.begin(connection);
         changed.add(name);
         try (Statement statement = connection.createStatement()) {
             if (there == null) {
                 statement.execute(sql);
-                replica.adopt(connection, name);
+                replication.adopt(connection, name);
                 replicated.add(name);
                 return;
             }
@@ -166,9 +166,9 @@ public final class KeptTables {
                         shape.columns().subList(columns, shape.columns().size())) {
                     statement.execute("ALTER TABLE " + quote(name) + " ADD COLUMN " + TableShapes.definition(column));
                 }
-                replica.refresh(connection, name);
+                replication.refresh(connection, name);
             } else {
-                TableReplacement.run(connection, replica, there, name, sql, shape);
+                TableReplacement.run(connection, replication, there, name, sql, shape);
             }
         }
     }

@@ -12,7 +12,7 @@ import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.SchemaPlan.RebuildTable;
 import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.crdt.PackedKey;
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.SchemaChanges;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.schema.TableColumns.Column;
@@ -37,14 +37,14 @@ final class PlanRunner {
     private static final Logger log = LoggerFactory.getLogger(PlanRunner.class);
 
     private final Connection connection;
-    private final Replica replica;
+    private final SchemaChanges replication;
 
     /** Tables with a trigger that is more recent than the recording ones. */
     private final Set<String> outdated = new LinkedHashSet<>();
 
-    PlanRunner(Connection connection, Replica replica) {
+    PlanRunner(Connection connection, SchemaChanges replication) {
         this.connection = connection;
-        this.replica = replica;
+        this.replication = replication;
     }
 
     /** @throws dev.corrosion.SchemaException with the step that failed, or with all tables whose rows do not fit */
@@ -52,7 +52,7 @@ final class PlanRunner {
         if (steps.isEmpty()) {
             return;
         }
-        replica.beginSchemaChange(connection);
+        replication.begin(connection);
         for (PlannedStep planned : steps) {
             if (faults.count() == 0) {
                 log.info("schema: {}", planned.step().description());
@@ -82,9 +82,9 @@ final class PlanRunner {
         faults.requireNone();
         for (String table : outdated) {
             dropRecordingTriggers(table);
-            replica.refresh(connection, table);
+            replication.refresh(connection, table);
         }
-        replica.endSchemaChange(connection);
+        replication.end(connection);
     }
 
     /** Removes what a step has left that failed for its rows, and returns whether other tables can be tried. */
@@ -108,9 +108,9 @@ final class PlanRunner {
     private void run(Step step, DeclaredSchema declared) throws SQLException {
         if (step instanceof CreateTable create) {
             execute(step);
-            replica.adopt(connection, create.table());
+            replication.adopt(connection, create.table());
         } else if (step instanceof AdoptTable adopt) {
-            replica.adopt(connection, adopt.table());
+            replication.adopt(connection, adopt.table());
         } else if (step instanceof AddColumn add) {
             execute(step);
             refresh(add.table());
@@ -120,7 +120,7 @@ final class PlanRunner {
             refresh(drop.table());
 
         } else if (step instanceof DropTable drop) {
-            replica.drop(connection, drop.table());
+            replication.drop(connection, drop.table());
             execute(step);
         } else {
             execute(step);
@@ -141,31 +141,31 @@ final class PlanRunner {
     }
 
     private Optional<ReplicatedTable> replicated(String table) {
-        return ReplicatedTable.find(replica.tables(), table);
+        return ReplicatedTable.find(replication.tables(), table);
     }
 
     /** A table that is yet to be adopted needs no refresh. */
     private void refresh(String table) throws SQLException {
         if (replicated(table).isPresent()) {
-            replica.refresh(connection, table);
+            replication.refresh(connection, table);
         }
     }
 
     private void rebuild(RebuildTable step, PlannedStep.Keeping keeping, DeclaredSchema.@Nullable Table table)
             throws SQLException {
         if (table == null) {
-            TableReplacement.remove(connection, replica, step.table());
+            TableReplacement.remove(connection, replication, step.table());
         } else if (keeping == PlannedStep.Keeping.EVERYTHING) {
             TableReplacement.run(
                     connection,
-                    replica,
+                    replication,
                     PresentSchema.read(connection).table(step.table()).orElseThrow(),
                     table.name(),
                     table.sql(),
                     TableShapes.of(table).orElse(null));
         } else {
             if (keeping == PlannedStep.Keeping.COLUMNS) {
-                replica.parked()
+                replication.parked()
                         .parkExcept(
                                 table.name(),
                                 table.columns().columns().stream()
@@ -201,7 +201,7 @@ final class PlanRunner {
         PlainSql.execute(connection, TableRebuild.createWritten(key));
         String insert = "INSERT INTO " + TableRebuild.WRITTEN + " VALUES (?" + ", ?".repeat(key.size()) + ")";
         try (PreparedStatement written = connection.prepareStatement(insert)) {
-            replica.parked().forEachChange(table, change -> {
+            replication.parked().forEachChange(table, change -> {
                 int index = 1;
                 written.setString(index++, change.cid());
                 for (Object part : PackedKey.unpack(change.pk())) {

@@ -4,7 +4,7 @@ import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.SchemaPlan.Kind;
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.SchemaChanges;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.store.SqlErrors;
@@ -81,7 +81,7 @@ public final class SchemaMigration {
 
     /**
      * Applies the sources inside the caller's write transaction, which must be rolled back if this fails. Must be
-     * called between {@link Replica#begin} and {@link Replica#finish}: if a declared table exists with rows but is not
+     * called between {@code Recorder.begin} and {@code finish}: if a declared table exists with rows but is not
      * replicated yet, its rows become changes. Nothing else is recorded.
      *
      * @param allowDestructive whether columns and tables may be dropped or changed
@@ -91,7 +91,7 @@ public final class SchemaMigration {
      */
     public static SchemaPlan apply(
             Connection connection,
-            Replica replica,
+            SchemaChanges replication,
             List<SchemaSource> sources,
             boolean allowDestructive,
             String application,
@@ -101,7 +101,7 @@ public final class SchemaMigration {
             SchemaMemory memory = SchemaMemory.read(connection);
             PresentSchema present = PresentSchema.read(connection);
             Set<String> replicated =
-                    replica.tables().stream().map(ReplicatedTable::name).collect(Collectors.toSet());
+                    replication.tables().stream().map(ReplicatedTable::name).collect(Collectors.toSet());
             SchemaFaults faults = new SchemaFaults(sources);
             List<PlannedStep> steps = new SchemaPlanner(
                             connection, declared, present, memory, replicated, allowDestructive, faults)
@@ -115,15 +115,15 @@ public final class SchemaMigration {
                     connection,
                     declared.tables().stream()
                             .collect(Collectors.toMap(DeclaredSchema.Table::name, DeclaredSchema.Table::options)));
-            new PlanRunner(connection, replica).run(steps, declared, faults);
+            new PlanRunner(connection, replication).run(steps, declared, faults);
             withOtherOptions.retainAll(replicated);
             withOtherOptions.retainAll(PresentSchema.replicated(connection));
             for (String table : withOtherOptions) {
-                replica.refresh(connection, table);
+                replication.refresh(connection, table);
             }
             memory.update(
                     connection, declared, PresentSchema.read(connection), allowDestructive && declared.hasOwnTables());
-            new KeptTables(connection, replica, application).declare(declared, now);
+            new KeptTables(connection, replication, application).declare(declared, now);
             return asPlan(steps);
         } catch (SQLException e) {
             throw new SchemaException("failed to apply the schema: " + SqlErrors.reason(e), e);

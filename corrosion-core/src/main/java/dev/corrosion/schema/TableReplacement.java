@@ -2,7 +2,7 @@ package dev.corrosion.schema;
 
 import static dev.corrosion.sql.SqlNames.quote;
 
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.SchemaChanges;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
@@ -25,7 +25,7 @@ final class TableReplacement {
     /** @param shape of the table that {@code sql} creates; null if it has none */
     static void run(
             Connection connection,
-            Replica replica,
+            SchemaChanges replication,
             PresentSchema.Item old,
             String name,
             String sql,
@@ -36,20 +36,20 @@ final class TableReplacement {
             if (before != null
                     && shape != null
                     && keepsValues(before, shape)
-                    && copy(statement, replica, before, shape, sql)) {
-                replica.refresh(connection, name);
+                    && copy(statement, replication, before, shape, sql)) {
+                replication.refresh(connection, name);
             } else {
-                remove(connection, replica, old.name());
+                remove(connection, replication, old.name());
                 statement.execute(sql);
-                replica.adopt(connection, name);
+                replication.adopt(connection, name);
             }
         }
     }
 
     /** Parks the content of a table and drops it. */
-    static void remove(Connection connection, Replica replica, String table) throws SQLException {
-        replica.parked().parkAll(table);
-        replica.drop(connection, table);
+    static void remove(Connection connection, SchemaChanges replication, String table) throws SQLException {
+        replication.parked().parkAll(table);
+        replication.drop(connection, table);
         PlainSql.execute(connection, "DROP TABLE " + quote(table));
     }
 
@@ -62,7 +62,7 @@ final class TableReplacement {
     }
 
     /** Returns false, with nothing changed, if the new table refuses a row. */
-    private static boolean copy(Statement statement, Replica replica, TableShape before, TableShape after, String sql)
+    private static boolean copy(Statement statement, SchemaChanges replication, TableShape before, TableShape after, String sql)
             throws SQLException {
         List<String> common = before.columns().stream()
                 .map(TableShape.Column::name)
@@ -80,7 +80,7 @@ final class TableReplacement {
             statement.execute("DROP TABLE " + TableRebuild.NEW);
             return false;
         }
-        replica.parked().parkExcept(before.name(), common);
+        replication.parked().parkExcept(before.name(), common);
         try {
             for (String step : TableRebuild.swap(before.name())) {
                 statement.execute(step);

@@ -56,7 +56,7 @@ final class ConformanceSite implements AutoCloseable {
     private Ledger loadLedger() {
         return database.write(c -> {
                     Ledger.createTables(c);
-                    return Ledger.load(c, actor, replica.version());
+                    return Ledger.load(c, actor, replica.own().version());
                 })
                 .join();
     }
@@ -79,16 +79,16 @@ final class ConformanceSite implements AutoCloseable {
     void adopt(List<String> sql, String table, String ts) {
         commit(c -> {
             run(c, sql);
-            replica.begin(ts);
-            replica.adopt(c, table);
+            replica.recorder().begin(ts);
+            replica.schema().adopt(c, table);
         });
     }
 
     void alter(List<String> sql, String table, String ts) {
         commit(c -> {
-            replica.begin(ts);
+            replica.recorder().begin(ts);
             run(c, sql);
-            replica.refresh(c, table);
+            replica.schema().refresh(c, table);
         });
     }
 
@@ -99,10 +99,10 @@ final class ConformanceSite implements AutoCloseable {
     private void commit(Work work) {
         database.write(c -> {
                     work.run(c);
-                    return replica.finish();
+                    return replica.recorder().finish();
                 })
                 .join();
-        ledger.ownCommitted(replica.version());
+        ledger.ownCommitted(replica.own().version());
     }
 
     private static void run(Connection connection, List<String> sql) throws SQLException {
@@ -122,7 +122,7 @@ final class ConformanceSite implements AutoCloseable {
         List<String> results = new ArrayList<>();
         try {
             commit(c -> {
-                replica.begin(step.get("ts").stringValue());
+                replica.recorder().begin(step.get("ts").stringValue());
                 for (JsonNode sql : step.get("sql")) {
                     boolean done = execute(c, sql.get(0).stringValue(), Vectors.values(sql.get(1)));
                     results.add(done ? "ok" : "error");
@@ -160,7 +160,7 @@ final class ConformanceSite implements AutoCloseable {
         Ledger.Update update = ledger.update();
         try {
             MergeResult result = database.write(c -> {
-                        MergeResult merged = replica.merge(c, changes);
+                        MergeResult merged = replica.merges().merge(c, changes);
                         for (Change change : changes) {
                             if (!change.site().equals(actor)) {
                                 update.heard(change.site(), change.dbVersion());
@@ -204,7 +204,7 @@ final class ConformanceSite implements AutoCloseable {
             Map<ActorId, Long> heads = new TreeMap<>();
             ledger.snapshot().forEach((peer, versions) -> heads.put(peer, versions.head()));
             return new SiteState(
-                    replica.version(), heads, tables, SiteState.byRecord(ChangeReader.all(c, replica.tables())));
+                    replica.own().version(), heads, tables, SiteState.byRecord(ChangeReader.all(c, replica.tables())));
         });
     }
 

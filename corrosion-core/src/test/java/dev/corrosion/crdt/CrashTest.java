@@ -65,15 +65,15 @@ class CrashTest {
         write(INSERT);
         node.crash();
         node.crash();
-        assertThat(node.replica.version()).isEqualTo(2 * Versions.BLOCK);
+        assertThat(node.replica.own().version()).isEqualTo(2 * Versions.BLOCK);
     }
 
     @Test
     void keepsIdentityIfLastVersionWasRolledBack() {
         write(new Savepoint(), INSERT, new RollbackTo());
-        assertThat(node.replica.version()).isEqualTo(1);
+        assertThat(node.replica.own().version()).isEqualTo(1);
         node.crash();
-        assertThat(node.replica.version()).isEqualTo(Versions.BLOCK);
+        assertThat(node.replica.own().version()).isEqualTo(Versions.BLOCK);
     }
 
     @Test

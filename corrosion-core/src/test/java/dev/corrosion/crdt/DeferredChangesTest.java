@@ -55,17 +55,17 @@ class DeferredChangesTest {
 
         Node schema(String... sql) {
             database.write(c -> {
-                        replica.begin("1");
+                        replica.recorder().begin("1");
                         for (String one : sql) {
                             run(c, one);
                             String table = one.split(" ", 4)[2];
                             if (one.startsWith("CREATE")) {
-                                replica.adopt(c, table);
+                                replica.schema().adopt(c, table);
                             } else {
-                                replica.refresh(c, table);
+                                replica.schema().refresh(c, table);
                             }
                         }
-                        return replica.finish();
+                        return replica.recorder().finish();
                     })
                     .join();
             return this;
@@ -73,11 +73,11 @@ class DeferredChangesTest {
 
         void write(String... sql) {
             database.write(c -> {
-                        replica.begin("7");
+                        replica.recorder().begin("7");
                         for (String one : sql) {
                             run(c, one);
                         }
-                        return replica.finish();
+                        return replica.recorder().finish();
                     })
                     .join();
         }
@@ -85,7 +85,7 @@ class DeferredChangesTest {
         /** Merges all changes of the other node, including those that it only relays. */
         void fetch(Node from) {
             List<Change> changes = from.changes();
-            database.write(c -> replica.mergeVersions(c, changes)).join();
+            database.write(c -> replica.merges().mergeVersions(c, changes)).join();
         }
 
         List<Change> changes() {
@@ -190,10 +190,10 @@ class DeferredChangesTest {
         List<Change> stale = newer.changes();
         newer.write("UPDATE u SET v = 'new'");
         older.fetch(newer);
-        older.database.write(c -> older.replica.mergeVersions(c, stale)).join();
+        older.database.write(c -> older.replica.merges().mergeVersions(c, stale)).join();
         newer.write("DELETE FROM u");
         older.fetch(newer);
-        older.database.write(c -> older.replica.mergeVersions(c, stale)).join();
+        older.database.write(c -> older.replica.merges().mergeVersions(c, stale)).join();
         assertThat(older.changes()).containsExactlyElementsOf(newer.changes());
     }
 
@@ -204,7 +204,7 @@ class DeferredChangesTest {
         newer.write("INSERT INTO u VALUES (1, x'01', 'x')");
         List<Change> changes = newer.changes();
         assertThatThrownBy(() -> older.database
-                        .write(c -> older.replica.merge(c, changes))
+                        .write(c -> older.replica.merges().merge(c, changes))
                         .join())
                 .hasCauseInstanceOf(MergeException.class);
     }

@@ -89,9 +89,9 @@ class DivergenceRulesTest {
                         .write(c -> {
                             DivergenceSite.run(c, "CREATE TABLE t (id BLOB PRIMARY KEY NOT NULL)");
                             DivergenceSite.run(c, "INSERT INTO t VALUES (5.0)");
-                            one.replica().begin("7");
-                            one.replica().adopt(c, "t");
-                            return one.replica().finish();
+                            one.replica().recorder().begin("7");
+                            one.replica().schema().adopt(c, "t");
+                            return one.replica().recorder().finish();
                         })
                         .join())
                 .hasCauseInstanceOf(UnfitRowsException.class)
@@ -189,10 +189,10 @@ class DivergenceRulesTest {
     private void assertRejected(String sql, String reason) {
         assertThatThrownBy(() -> one.database()
                         .write(c -> {
-                            one.replica().begin("7");
+                            one.replica().recorder().begin("7");
                             SchemaMigration.apply(
-                                    c, one.replica(), List.of(new SchemaSource("test", sql)), false, "", Instant.EPOCH);
-                            return one.replica().finish();
+                                    c, one.replica().schema(), List.of(new SchemaSource("test", sql)), false, "", Instant.EPOCH);
+                            return one.replica().recorder().finish();
                         })
                         .join())
                 .hasCauseInstanceOf(SchemaException.class)
@@ -210,7 +210,7 @@ class DivergenceRulesTest {
         assertThat(all()).extracting(DivergenceSite::changes).containsOnly(three.changes());
         assertThat(one.changes())
                 .extracting(Change::site)
-                .containsOnly(three.replica().actorId());
+                .containsOnly(three.replica().own().id());
     }
 
     // D9
@@ -242,7 +242,7 @@ class DivergenceRulesTest {
         three.write("DELETE FROM t");
         three.write("INSERT INTO t VALUES ('x', 2, 'after')");
         three.write("UPDATE t SET b = 'later'");
-        ActorId writer = three.replica().actorId();
+        ActorId writer = three.replica().own().id();
         two.merge(three.version(writer, 3)); // the last version first, which contains only b
         two.merge(three.version(writer, 2));
         one.merge(three.version(writer, 2));
@@ -260,7 +260,7 @@ class DivergenceRulesTest {
                 "SAVEPOINT s", "INSERT INTO t VALUES ('x', 1)", "ROLLBACK TO s", "INSERT INTO t VALUES ('y', 1)");
         exchange();
         one.reopen();
-        assertThat(one.replica().version()).isEqualTo(undone);
+        assertThat(one.replica().own().version()).isEqualTo(undone);
         assertThat(one.write("INSERT INTO t VALUES ('z', 1)")).isGreaterThan(undone);
         exchange();
         assertSameRows();
@@ -271,9 +271,9 @@ class DivergenceRulesTest {
     void persistsVersionWithoutChanges() {
         create("id TEXT PRIMARY KEY NOT NULL, a");
         one.write("SAVEPOINT s", "INSERT INTO t VALUES ('x', 1)", "ROLLBACK TO s");
-        long before = one.replica().version();
+        long before = one.replica().own().version();
         one.reopen();
-        assertThat(one.replica().version()).isEqualTo(before);
+        assertThat(one.replica().own().version()).isEqualTo(before);
         assertThat(one.write("INSERT INTO t VALUES ('y', 1)")).isEqualTo(before + 1);
         exchange();
         assertSameRows();
@@ -288,9 +288,9 @@ class DivergenceRulesTest {
         exchange();
         assertThat(one.changes())
                 .extracting(Change::site)
-                .containsOnly(two.replica().actorId());
+                .containsOnly(two.replica().own().id());
         one.reopen();
-        assertThat(one.replica().version()).isEqualTo(1);
+        assertThat(one.replica().own().version()).isEqualTo(1);
         assertThat(one.write("INSERT INTO t VALUES ('y', 1)")).isEqualTo(2);
     }
 
@@ -299,15 +299,15 @@ class DivergenceRulesTest {
         create("id TEXT PRIMARY KEY NOT NULL, a CHECK (a IS NOT 9), b");
         one.database()
                 .write(c -> {
-                    one.replica().begin("7");
+                    one.replica().recorder().begin("7");
                     DivergenceSite.run(c, "INSERT INTO t VALUES ('x', 1, 1)");
                     assertThatThrownBy(() -> DivergenceSite.run(c, "INSERT INTO t VALUES ('y', 1, 1), ('z', 9, 1)"))
                             .hasMessageContaining("CHECK");
                     DivergenceSite.run(c, "INSERT INTO t VALUES ('z', 1, 1)");
-                    return one.replica().finish();
+                    return one.replica().recorder().finish();
                 })
                 .join();
-        List<Change> version = one.version(one.replica().actorId(), 1);
+        List<Change> version = one.version(one.replica().own().id(), 1);
         assertThat(version)
                 .extracting(change -> PackedKey.unpack(change.pk()).get(0))
                 .containsExactly("x", "x", "z", "z");
@@ -381,9 +381,9 @@ class DivergenceRulesTest {
                         .write(c -> {
                             DivergenceSite.run(c, "CREATE TABLE t (id TEXT PRIMARY KEY NOT NULL, a)");
                             DivergenceSite.run(c, "INSERT INTO t VALUES ('x', 'y'), ('y', CAST(x'ff' AS TEXT))");
-                            one.replica().begin("7");
-                            one.replica().adopt(c, "t");
-                            return one.replica().finish();
+                            one.replica().recorder().begin("7");
+                            one.replica().schema().adopt(c, "t");
+                            return one.replica().recorder().finish();
                         })
                         .join())
                 .hasCauseInstanceOf(UnfitRowsException.class)

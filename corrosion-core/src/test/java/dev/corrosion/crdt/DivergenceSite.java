@@ -56,7 +56,7 @@ final class DivergenceSite implements AutoCloseable {
     void create(String table, String sql) {
         database.write(c -> {
                     run(c, sql);
-                    replica.adopt(c, table);
+                    replica.schema().adopt(c, table);
                     return true;
                 })
                 .join();
@@ -65,7 +65,7 @@ final class DivergenceSite implements AutoCloseable {
     void addColumn(String table, String column) {
         database.write(c -> {
                     run(c, "ALTER TABLE " + table + " ADD COLUMN " + column);
-                    replica.refresh(c, table);
+                    replica.schema().refresh(c, table);
                     return true;
                 })
                 .join();
@@ -80,11 +80,11 @@ final class DivergenceSite implements AutoCloseable {
     /** Writes in one transaction and returns its version, or 0 if it has none. */
     long write(String... statements) {
         return database.write(c -> {
-                    replica.begin("7");
+                    replica.recorder().begin("7");
                     for (String sql : statements) {
                         run(c, sql);
                     }
-                    return replica.finish();
+                    return replica.recorder().finish();
                 })
                 .join()
                 .version();
@@ -93,7 +93,7 @@ final class DivergenceSite implements AutoCloseable {
     /** Executes one statement with parameters, since SQL has no literals for some values. */
     long write(String sql, List<? extends @Nullable Object> parameters) {
         return database.write(c -> {
-                    replica.begin("7");
+                    replica.recorder().begin("7");
                     try (PreparedStatement statement = c.prepareStatement(sql)) {
                         int index = 1;
                         for (Object parameter : parameters) {
@@ -101,7 +101,7 @@ final class DivergenceSite implements AutoCloseable {
                         }
                         statement.execute();
                     }
-                    return replica.finish();
+                    return replica.recorder().finish();
                 })
                 .join()
                 .version();
@@ -123,7 +123,7 @@ final class DivergenceSite implements AutoCloseable {
     }
 
     void merge(List<Change> changes) {
-        database.write(c -> replica.mergeVersions(c, changes)).join();
+        database.write(c -> replica.merges().mergeVersions(c, changes)).join();
     }
 
     List<Change> changes() {

@@ -61,7 +61,7 @@ final class ModelledNode extends ModelledSite {
     /** Announces all versions, as after a flush to disk. */
     void announce() {
         announced = model.version;
-        replica.announced(announced);
+        replica.own().announced(announced);
         receiving.ownCommitted(announced);
     }
 
@@ -197,10 +197,10 @@ final class ModelledNode extends ModelledSite {
     /** Resets the model after opening, and checks that no version is assigned twice (V7). */
     private void checkOpened() {
         receiving = ReceivingNode.open(database, replica);
-        if (replica.version() < highest) {
-            throw new DivergedException("goes on at version " + replica.version() + " after " + highest);
+        if (replica.own().version() < highest) {
+            throw new DivergedException("goes on at version " + replica.own().version() + " after " + highest);
         }
-        model.version = replica.version();
+        model.version = replica.own().version();
         highest = model.version;
         announced = model.version;
         compare();
@@ -259,7 +259,7 @@ final class ModelledNode extends ModelledSite {
         ActorId before = model.self;
         long version = last.model().version;
         open(newActor);
-        model = last.model().copy(replica.actorId());
+        model = last.model().copy(replica.own().id());
         model.version = 0;
         highest = 0;
         versions = last.versions().copy();

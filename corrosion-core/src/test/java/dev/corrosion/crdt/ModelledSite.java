@@ -70,7 +70,7 @@ class ModelledSite implements AutoCloseable {
     final void addTable(ModelTable table) {
         database.write(c -> {
                     run(c, table.createSql());
-                    replica.adopt(c, table.name());
+                    replica.schema().adopt(c, table.name());
                     return true;
                 })
                 .join();
@@ -88,7 +88,7 @@ class ModelledSite implements AutoCloseable {
         ModelTable.Column added = model.state(table).table.later().get(0);
         database.write(c -> {
                     run(c, "ALTER TABLE " + SqlNames.quote(table) + " ADD COLUMN " + added.sql());
-                    replica.refresh(c, table);
+                    replica.schema().refresh(c, table);
                     return true;
                 })
                 .join();
@@ -107,7 +107,7 @@ class ModelledSite implements AutoCloseable {
         long before = model.version;
         try {
             List<Change> recorded = database.write(c -> {
-                        replica.begin(ts);
+                        replica.recorder().begin(ts);
                         for (ModelOp op : ops) {
                             boolean expected = transaction.execute(op);
                             boolean actual = execute(c, op);
@@ -121,10 +121,10 @@ class ModelledSite implements AutoCloseable {
                         if (rollBack) {
                             throw new Undo();
                         }
-                        LocalTransaction done = replica.finish();
+                        LocalTransaction done = replica.recorder().finish();
                         return done.version() == 0
                                 ? List.<Change>of()
-                                : replica.changes(done, Integer.MAX_VALUE).changes();
+                                : replica.recorder().changes(done, Integer.MAX_VALUE).changes();
                     })
                     .join();
             committed(before, transaction.undone());
@@ -174,7 +174,7 @@ class ModelledSite implements AutoCloseable {
      */
     private void committed(long before, boolean undone) {
         List<Change> made = modelled(before + 1);
-        if (!made.isEmpty() || (undone && replica.version() == before + 1)) {
+        if (!made.isEmpty() || (undone && replica.own().version() == before + 1)) {
             model.version = before + 1;
         }
         if (undone) {
@@ -218,7 +218,7 @@ class ModelledSite implements AutoCloseable {
 
     private @Nullable List<Boolean> mergeIntoStore(List<Change> changes) {
         try {
-            return database.write(c -> replica.merge(c, changes)).join().impact();
+            return database.write(c -> replica.merges().merge(c, changes)).join().impact();
         } catch (CompletionException e) {
             if (e.getCause() instanceof MergeException) {
                 return null;
@@ -251,7 +251,7 @@ class ModelledSite implements AutoCloseable {
     }
 
     void compare() {
-        requireEqual("version", model.version, replica.version());
+        requireEqual("version", model.version, replica.own().version());
         requireEqual("rows", model.rows(), rows());
         requireEqual("changes", show(model.changes()), show(changes()));
     }

@@ -34,7 +34,7 @@ class ReplicaTest {
         database = Database.open(file, replica);
         database.write(c -> {
                     run(c, "CREATE TABLE t (id TEXT PRIMARY KEY, a, b)");
-                    replica.adopt(c, "t");
+                    replica.schema().adopt(c, "t");
                     return true;
                 })
                 .join();
@@ -59,11 +59,11 @@ class ReplicaTest {
 
     private LocalTransaction write(String... sql) {
         return database.write(c -> {
-                    replica.begin("7");
+                    replica.recorder().begin("7");
                     for (String one : sql) {
                         run(c, one);
                     }
-                    return replica.finish();
+                    return replica.recorder().finish();
                 })
                 .join();
     }
@@ -81,12 +81,12 @@ class ReplicaTest {
         assertThat(write("INSERT INTO t VALUES ('x', 1, 2)")).isEqualTo(new LocalTransaction(1, Set.of("t")));
         assertThat(write("UPDATE t SET a = 1")).isEqualTo(new LocalTransaction(0, Set.of()));
         assertThat(write("UPDATE t SET a = 2", "DELETE FROM t").version()).isEqualTo(2);
-        assertThat(replica.version()).isEqualTo(2);
+        assertThat(replica.own().version()).isEqualTo(2);
 
         reopen();
 
-        assertThat(replica.version()).isEqualTo(2);
-        assertThat(replica.actorId()).isEqualTo(SELF);
+        assertThat(replica.own().version()).isEqualTo(2);
+        assertThat(replica.own().id()).isEqualTo(SELF);
         assertThat(write("INSERT INTO t VALUES ('y', 1, 2)").version()).isEqualTo(3);
     }
 
@@ -95,14 +95,14 @@ class ReplicaTest {
         assertThatThrownBy(() -> write("INSERT INTO t VALUES ('x', 1, 2)", "INSERT INTO t VALUES ('x', 1, 2)"))
                 .hasMessageContaining("UNIQUE");
         assertThatThrownBy(() -> database.write(c -> {
-                            replica.begin("7");
+                            replica.recorder().begin("7");
                             run(c, "INSERT INTO t VALUES ('x', 1, 2)");
-                            replica.finish();
+                            replica.recorder().finish();
                             throw new IllegalStateException("after finish");
                         })
                         .join())
                 .hasMessageContaining("after finish");
-        assertThat(replica.version()).isZero();
+        assertThat(replica.own().version()).isZero();
         assertThat(changes()).isEmpty();
         assertThat(write("INSERT INTO t VALUES ('x', 1, 2)").version()).isEqualTo(1);
     }
@@ -118,13 +118,13 @@ class ReplicaTest {
     void forgetsTableWhenAdoptionIsRolledBack() {
         assertThatThrownBy(() -> database.write(c -> {
                             run(c, "CREATE TABLE u (id TEXT PRIMARY KEY NOT NULL)");
-                            replica.adopt(c, "u");
+                            replica.schema().adopt(c, "u");
                             throw new IllegalStateException("no");
                         })
                         .join())
                 .hasMessageContaining("no");
         assertThat(replica.tables()).extracting(ReplicatedTable::name).containsExactly("t");
-        assertThatThrownBy(() -> database.write(c -> replica.merge(
+        assertThatThrownBy(() -> database.write(c -> replica.merges().merge(
                                 c,
                                 List.of(new Change(
                                         "u", PackedKey.pack(List.of("k")), "-1", null, 1, 1, OTHER, 1, 0, "9"))))
@@ -163,8 +163,8 @@ class ReplicaTest {
     void continuesTransactionAfterRejectedMerge() {
         MergeResult result = database.write(c -> {
                     List<Change> bad = List.of(cell("x", "a", 1L, 1), cell("x", "nosuch", 1L, 1));
-                    assertThatThrownBy(() -> replica.merge(c, bad)).isInstanceOf(MergeException.class);
-                    return replica.merge(c, List.of(cell("y", "a", 2L, 1), cell("y", "a", 1L, 1)));
+                    assertThatThrownBy(() -> replica.merges().merge(c, bad)).isInstanceOf(MergeException.class);
+                    return replica.merges().merge(c, List.of(cell("y", "a", 2L, 1), cell("y", "a", 1L, 1)));
                 })
                 .join();
         assertThat(result.impact()).containsExactly(true, false);
@@ -174,8 +174,8 @@ class ReplicaTest {
 
     @Test
     void mergesWithoutRecordingOwnChanges() {
-        database.write(c -> replica.merge(c, List.of(cell("x", "a", 1L, 4)))).join();
-        assertThat(replica.version()).isZero();
+        database.write(c -> replica.merges().merge(c, List.of(cell("x", "a", 1L, 4)))).join();
+        assertThat(replica.own().version()).isZero();
         assertThat(changes()).containsExactly(cell("x", "a", 1L, 4));
     }
 
@@ -192,7 +192,7 @@ class ReplicaTest {
                 new byte[] {1, 67, 1, 1, 1, 1, 1, 1, 1, 1},
                 new byte[] {1, 11, 1, 'x', 0})) {
             Change change = new Change("t", pk, "a", 1L, 1, 1, OTHER, 1, 0, "9");
-            assertThatThrownBy(() -> database.write(c -> replica.merge(c, List.of(change)))
+            assertThatThrownBy(() -> database.write(c -> replica.merges().merge(c, List.of(change)))
                             .join())
                     .hasCauseInstanceOf(MergeException.class);
         }
@@ -202,7 +202,7 @@ class ReplicaTest {
     @Test
     void resolvesConflictsWithinOneMerge() {
         // the second value of the cell is compared with the first as the column's affinity has converted it
-        database.write(c -> replica.merge(
+        database.write(c -> replica.merges().merge(
                         c,
                         List.of(
                                 cell("x", "a", "old", 1),
@@ -235,7 +235,7 @@ class ReplicaTest {
         write("INSERT INTO t VALUES ('y', 1, 2)");
         write("UPDATE t SET a = 3, b = 3 WHERE id = 'x'");
         write("DELETE FROM t WHERE id = 'y'");
-        database.write(c -> replica.merge(c, List.of(cell("z", "a", 1L, 1)))).join();
+        database.write(c -> replica.merges().merge(c, List.of(cell("z", "a", 1L, 1)))).join();
 
         assertThat(nextSurviving(SELF, 1, 9)).isEqualTo(1); // all its cells are overwritten, one by one
         assertThat(page(replica.tables(), 1, 0, 9999)).isEqualTo(new ChangePage(List.of(), true, true));
@@ -273,7 +273,7 @@ class ReplicaTest {
     void reportsIncompleteVersionIfTableIsMissing() {
         database.write(c -> {
                     run(c, "CREATE TABLE u (id TEXT PRIMARY KEY NOT NULL, a)");
-                    replica.adopt(c, "u");
+                    replica.schema().adopt(c, "u");
                     return true;
                 })
                 .join();
@@ -303,7 +303,7 @@ class ReplicaTest {
         List<ReplicatedTable> before = replica.tables();
         database.write(c -> {
                     run(c, "ALTER TABLE t ADD COLUMN d");
-                    replica.refresh(c, "t");
+                    replica.schema().refresh(c, "t");
                     return true;
                 })
                 .join();
@@ -331,12 +331,12 @@ class ReplicaTest {
                 "INSERT INTO t (id) VALUES (hex(zeroblob(4300000)))")) {
             assertThatThrownBy(() -> write(sql)).hasMessageContaining("is limited to 8388608 bytes");
         }
-        assertThat(replica.version()).isEqualTo(1);
+        assertThat(replica.own().version()).isEqualTo(1);
 
         database.write(c -> {
                     run(c, "CREATE TABLE kept (part BLOB)");
                     run(c, "INSERT INTO kept VALUES (zeroblob(" + (Database.MAX_VALUE_BYTES + (512 << 10)) + "))");
-                    return replica.merge(c, List.of(cell("k".repeat(100), "b", new byte[Database.MAX_VALUE_BYTES], 1)));
+                    return replica.merges().merge(c, List.of(cell("k".repeat(100), "b", new byte[Database.MAX_VALUE_BYTES], 1)));
                 })
                 .join();
     }
@@ -346,9 +346,9 @@ class ReplicaTest {
         assertThatThrownBy(() -> database.write(c -> {
                             run(c, "CREATE TABLE u (id TEXT PRIMARY KEY NOT NULL, a)");
                             run(c, "INSERT INTO u VALUES ('x', zeroblob(" + Database.MAX_VALUE_BYTES + "))");
-                            replica.begin("7");
-                            replica.adopt(c, "u");
-                            return replica.finish();
+                            replica.recorder().begin("7");
+                            replica.schema().adopt(c, "u");
+                            return replica.recorder().finish();
                         })
                         .join())
                 .hasCauseInstanceOf(UnfitRowsException.class)
@@ -367,7 +367,7 @@ class ReplicaTest {
         reopen();
         assertThatThrownBy(() -> database.write(c -> {
                             run(c, "CREATE TABLE t (id TEXT PRIMARY KEY NOT NULL, a, b)");
-                            replica.adopt(c, "t");
+                            replica.schema().adopt(c, "t");
                             return true;
                         })
                         .join())
@@ -378,7 +378,7 @@ class ReplicaTest {
     void keepsRecordOfInsertWhenOnlyCellIsUpdated() throws SQLException {
         database.write(c -> {
                     run(c, "CREATE TABLE kv (k TEXT PRIMARY KEY NOT NULL, v)");
-                    replica.adopt(c, "kv");
+                    replica.schema().adopt(c, "kv");
                     return true;
                 })
                 .join();
@@ -409,7 +409,7 @@ class ReplicaTest {
         write("INSERT INTO t VALUES ('x', 1, 2)", "INSERT INTO t VALUES ('y', 1, 2)");
         write("UPDATE t SET b = 3 WHERE id = 'x'", "DELETE FROM t WHERE id = 'y'");
         write("INSERT INTO t VALUES ('y', 5, 6)", "UPDATE t SET id = 'z' WHERE id = 'x'");
-        database.write(c -> replica.merge(c, List.of(cell("w", "a", 1L, 1)))).join();
+        database.write(c -> replica.merges().merge(c, List.of(cell("w", "a", 1L, 1)))).join();
         List<String> expected = changes().stream()
                 .map(change -> String.join(
                         "|",
@@ -444,31 +444,31 @@ class ReplicaTest {
     void keepsChangesOfPreviousIdentity() {
         ActorId third = new ActorId(new UUID(0, 7));
         write("INSERT INTO t VALUES ('x', 1, 2)");
-        database.write(c -> replica.merge(
+        database.write(c -> replica.merges().merge(
                         c, List.of(new Change("t", PackedKey.pack(List.of("z")), "a", 5L, 1, 8, third, 1, 0, "9"))))
                 .join();
         write("INSERT INTO t VALUES ('y', 1, 2)");
         List<Change> before = changes();
         assertThatThrownBy(() -> database.write(c -> {
-                            replica.renewIdentityAtNextOpen(c);
+                            replica.own().renewIdentityAtNextOpen(c);
                             throw new IllegalStateException("no");
                         })
                         .join())
                 .hasMessageContaining("no");
         reopen();
-        assertThat(replica.actorId()).as("rolled back").isEqualTo(SELF);
+        assertThat(replica.own().id()).as("rolled back").isEqualTo(SELF);
 
         database.write(c -> {
-                    replica.renewIdentityAtNextOpen(c);
+                    replica.own().renewIdentityAtNextOpen(c);
                     return true;
                 })
                 .join();
-        assertThat(replica.actorId()).as("not before the next open").isEqualTo(SELF);
+        assertThat(replica.own().id()).as("not before the next open").isEqualTo(SELF);
         reopen();
 
-        assertThat(replica.actorId()).isEqualTo(OTHER);
-        assertThat(replica.version()).isZero();
-        assertThat(replica.previous()).contains(new PreviousIdentity(SELF, 2));
+        assertThat(replica.own().id()).isEqualTo(OTHER);
+        assertThat(replica.own().version()).isZero();
+        assertThat(replica.own().previous()).contains(new PreviousIdentity(SELF, 2));
         assertThat(changes()).containsExactlyInAnyOrderElementsOf(before);
         assertThat(page(2, 0, 9999, SELF)).extracting(Change::seq).containsExactly(0L, 1L);
         assertThat(nextSurviving(OTHER, 1, 9)).isZero();
@@ -483,17 +483,17 @@ class ReplicaTest {
         write("INSERT INTO t VALUES ('x', 1, 2)");
         Change lost = new Change("t", PackedKey.pack(List.of("x")), "a", 3L, 2, 2, SELF, 1, 0, "9");
         assertThatThrownBy(() ->
-                        database.write(c -> replica.merge(c, List.of(lost))).join())
+                        database.write(c -> replica.merges().merge(c, List.of(lost))).join())
                 .hasMessageContaining("older copy");
         database.write(c -> {
-                    replica.renewIdentityAtNextOpen(c);
+                    replica.own().renewIdentityAtNextOpen(c);
                     return true;
                 })
                 .join();
         reopen();
 
         MergeResult merged =
-                database.write(c -> replica.merge(c, List.of(lost))).join();
+                database.write(c -> replica.merges().merge(c, List.of(lost))).join();
 
         assertThat(merged.impact()).containsExactly(true);
         assertThat(page(2, 0, 9999, SELF)).containsExactly(lost);
@@ -502,24 +502,24 @@ class ReplicaTest {
 
     @Test
     void returnsPreviousIdentityUntilForgotten() {
-        assertThat(replica.previous()).isEmpty();
+        assertThat(replica.own().previous()).isEmpty();
         database.write(c -> {
-                    replica.renewIdentityAtNextOpen(c);
+                    replica.own().renewIdentityAtNextOpen(c);
                     return true;
                 })
                 .join();
         reopen();
         reopen();
-        assertThat(replica.actorId()).isEqualTo(OTHER);
-        assertThat(replica.previous()).contains(new PreviousIdentity(SELF, 0));
+        assertThat(replica.own().id()).isEqualTo(OTHER);
+        assertThat(replica.own().previous()).contains(new PreviousIdentity(SELF, 0));
         database.write(c -> {
-                    replica.forgetPrevious(c);
+                    replica.own().forgetPrevious(c);
                     return true;
                 })
                 .join();
         reopen();
-        assertThat(replica.previous()).isEmpty();
-        assertThat(replica.actorId()).isEqualTo(OTHER);
+        assertThat(replica.own().previous()).isEmpty();
+        assertThat(replica.own().id()).isEqualTo(OTHER);
     }
 
     private List<Change> page(long version, long from, int maxBytes, ActorId site) {

@@ -56,7 +56,7 @@ class TombstonesTest {
     private void create(String table, String sql) {
         database.write(c -> {
                     run(c, sql);
-                    replica.adopt(c, table);
+                    replica.schema().adopt(c, table);
                     return true;
                 })
                 .join();
@@ -64,10 +64,10 @@ class TombstonesTest {
 
     private void drop(String table) {
         database.write(c -> {
-                    replica.beginSchemaChange(c);
-                    replica.drop(c, table);
+                    replica.schema().begin(c);
+                    replica.schema().drop(c, table);
                     run(c, "DROP TABLE " + table);
-                    replica.endSchemaChange(c);
+                    replica.schema().end(c);
                     return true;
                 })
                 .join();
@@ -75,11 +75,11 @@ class TombstonesTest {
 
     private long write(String... sql) {
         return database.write(c -> {
-                    replica.begin("7");
+                    replica.recorder().begin("7");
                     for (String one : sql) {
                         run(c, one);
                     }
-                    return replica.finish().version();
+                    return replica.recorder().finish().version();
                 })
                 .join();
     }

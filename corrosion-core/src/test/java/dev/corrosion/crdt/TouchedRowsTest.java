@@ -43,14 +43,14 @@ class TouchedRowsTest {
 
     private static void write(Database database, Replica replica, String sql) {
         database.write(c -> {
-                    replica.begin("1");
+                    replica.recorder().begin("1");
                     try (Statement statement = c.createStatement()) {
                         statement.executeUpdate(sql);
                     }
                     if (sql.startsWith("CREATE")) {
-                        replica.adopt(c, "t");
+                        replica.schema().adopt(c, "t");
                     }
-                    return replica.finish();
+                    return replica.recorder().finish();
                 })
                 .join();
     }
@@ -60,7 +60,7 @@ class TouchedRowsTest {
                 .filter(change -> change.dbVersion() == version)
                 .toList();
         assertThat(changes).isNotEmpty();
-        read.write(c -> reader.mergeVersions(c, changes)).join();
+        read.write(c -> reader.merges().mergeVersions(c, changes)).join();
     }
 
     private List<String> touchedBy(long version) {

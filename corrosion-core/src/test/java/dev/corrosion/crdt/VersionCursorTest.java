@@ -29,11 +29,11 @@ class VersionCursorTest {
         try (Database database = Database.open(directory.resolve("data.db"), replica)) {
             database.write(connection -> {
                         run(connection, "CREATE TABLE t (id TEXT PRIMARY KEY, a)");
-                        replica.adopt(connection, "t");
-                        replica.begin("7");
+                        replica.schema().adopt(connection, "t");
+                        replica.recorder().begin("7");
                         run(connection, "INSERT INTO t VALUES ('x', 1)");
                         run(connection, "INSERT INTO t VALUES ('y', 2)");
-                        return replica.finish();
+                        return replica.recorder().finish();
                     })
                     .join();
             database.read(connection -> {

@@ -49,15 +49,15 @@ public final class ReceivingNode {
         Ledger ledger = database.writeInternal(connection -> {
                     PartialVersions.createTable(connection);
                     Ledger.createTables(connection);
-                    Optional<PreviousIdentity> previous = replica.previous();
+                    Optional<PreviousIdentity> previous = replica.own().previous();
                     if (previous.isPresent()) {
                         Ledger.adopt(
                                 connection,
                                 previous.get().actorId(),
                                 previous.get().version());
-                        replica.forgetPrevious(connection);
+                        replica.own().forgetPrevious(connection);
                     }
-                    return Ledger.load(connection, replica.actorId(), replica.version());
+                    return Ledger.load(connection, replica.own().id(), replica.own().version());
                 })
                 .join();
         return new ReceivingNode(database, replica, ledger);

@@ -60,13 +60,13 @@ class ClusteredSchemaTest extends SchemaTestBase {
     }
 
     private Set<String> learn(TableDeclaration... declarations) {
-        return database.writeInternal(c -> new KeptTables(c, replica, "test").learn(List.of(declarations)))
+        return database.writeInternal(c -> new KeptTables(c, replica.schema(), "test").learn(List.of(declarations)))
                 .join();
     }
 
     private void fetch() {
         List<Change> changes = owner.changes();
-        database.write(c -> replica.mergeVersions(c, changes)).join();
+        database.write(c -> replica.merges().mergeVersions(c, changes)).join();
     }
 
     private void assertSameOrders() {
@@ -188,7 +188,7 @@ class ClusteredSchemaTest extends SchemaTestBase {
                     Tombstones tombstones = replica.tombstones(c);
                     Horizon reach = Horizon.NONE;
                     for (ScanPosition at = ScanPosition.START; at != null; ) {
-                        TombstoneBatch<Horizon> batch = tombstones.reach(Map.of(owner.replica.actorId(), 3L), at, 1);
+                        TombstoneBatch<Horizon> batch = tombstones.reach(Map.of(owner.replica.own().id(), 3L), at, 1);
                         reach = reach.join(batch.found());
                         at = batch.next();
                     }
@@ -199,7 +199,7 @@ class ClusteredSchemaTest extends SchemaTestBase {
                 })
                 .join();
 
-        assertThat(horizon).isEqualTo(new Horizon(Map.of(owner.replica.actorId(), 2L), Map.of("orders", 2L)));
+        assertThat(horizon).isEqualTo(new Horizon(Map.of(owner.replica.own().id(), 2L), Map.of("orders", 2L)));
         assertThat(changes())
                 .isEqualTo(owner.changes().stream()
                         .filter(change -> change.dbVersion() != 2)

@@ -56,7 +56,7 @@ class DestructiveSchemaTest extends SchemaTestBase {
 
         assertThat(plan.steps()).hasAtLeastOneElementOfType(DropColumn.class);
         assertThat(query("SELECT * FROM t").get(0).columns()).containsExactly("id", "a");
-        assertThat(replica.version()).isEqualTo(1);
+        assertThat(replica.own().version()).isEqualTo(1);
         assertThat(changes()).hasSize(1).isSubsetOf(before);
         write("UPDATE t SET a = 5");
         assertThat(changes()).extracting(Change::val).containsExactly(5L);
@@ -83,7 +83,7 @@ class DestructiveSchemaTest extends SchemaTestBase {
         executeInShell("CREATE INDEX hand ON t (b)", "CREATE VIEW hand_view AS SELECT a FROM t");
         write("INSERT INTO t VALUES ('x', 1, 'one'), ('y', 2, 'two')", "DELETE FROM t WHERE id = 'y'");
         write("UPDATE t SET a = 3 WHERE id = 'x'");
-        long version = replica.version();
+        long version = replica.own().version();
         List<Change> records = changesOf("t");
 
         String schema = table + "; CREATE INDEX i ON t (a); CREATE TABLE log (id INTEGER PRIMARY KEY);"
@@ -93,7 +93,7 @@ class DestructiveSchemaTest extends SchemaTestBase {
         assertThat(plan.steps()).hasSize(1).hasOnlyElementsOfType(RebuildTable.class);
         assertThat(query("SELECT id, a, b FROM t").get(0).values())
                 .containsExactly("x", table.contains("a TEXT") ? "3" : (Object) 3L, "one");
-        assertThat(replica.version()).isEqualTo(version);
+        assertThat(replica.own().version()).isEqualTo(version);
         assertThat(changesOf("t"))
                 .usingRecursiveFieldByFieldElementComparatorIgnoringFields("val")
                 .isEqualTo(records);
@@ -102,7 +102,7 @@ class DestructiveSchemaTest extends SchemaTestBase {
         assertThat(migrate(schema)).matches(SchemaPlan::isEmpty);
         write("UPDATE t SET b = 'more'", "INSERT INTO t (id, a) VALUES ('z', 9)");
         assertThat(query("SELECT * FROM log")).hasSize(2);
-        assertThat(replica.version()).isEqualTo(version + 1);
+        assertThat(replica.own().version()).isEqualTo(version + 1);
     }
 
     private List<Change> changesOf(String table) {

@@ -56,7 +56,7 @@ class SchemaMigrationTest extends SchemaTestBase {
                 .isEqualTo(new SchemaPlan(List.of()));
 
         assertThat(query("SELECT type, name, sql FROM sqlite_schema")).isEqualTo(before);
-        assertThat(replica.version()).isEqualTo(1);
+        assertThat(replica.own().version()).isEqualTo(1);
     }
 
     @Test
@@ -70,7 +70,7 @@ class SchemaMigrationTest extends SchemaTestBase {
 
         assertThat(applied.toString())
                 .isEqualTo("add the column b to the table t\nadd the column c to the table t\ncreate the index t_b");
-        assertThat(replica.version()).isEqualTo(1);
+        assertThat(replica.own().version()).isEqualTo(1);
         assertThat(changes()).isEqualTo(before);
         assertThat(query("SELECT id, b, a, c FROM t").get(0).values()).containsExactly("x", "new", 1L, null);
         write("UPDATE t SET b = 'other'");
@@ -96,7 +96,7 @@ class SchemaMigrationTest extends SchemaTestBase {
         executeInShell("CREATE TABLE t (id TEXT PRIMARY KEY, a)", "INSERT INTO t VALUES ('x', 1)");
         migrate("CREATE TABLE t (id TEXT PRIMARY KEY, a, b)");
         assertThat(changes()).extracting(Change::cid).containsExactlyInAnyOrder("a", "b");
-        assertThat(replica.version()).isEqualTo(1);
+        assertThat(replica.own().version()).isEqualTo(1);
     }
 
     @Test

@@ -62,7 +62,7 @@ class SchemaPlanTest extends SchemaTestBase {
         assertThat(plan.steps()).filteredOn(Step::isDestructive).hasSize(1);
         assertThat(schemaRows()).isEqualTo(before);
         assertThat(query("SELECT * FROM t").get(0).values()).containsExactly("x", 1L, 2L);
-        assertThat(replica.version()).isEqualTo(1);
+        assertThat(replica.own().version()).isEqualTo(1);
     }
 
     @Test

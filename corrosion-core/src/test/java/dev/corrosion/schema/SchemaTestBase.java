@@ -61,15 +61,15 @@ class SchemaTestBase {
     private SchemaPlan migrate(boolean allowDestructive, String... sources) {
         try {
             return database.write(c -> {
-                        replica.begin("7");
+                        replica.recorder().begin("7");
                         SchemaPlan applied = SchemaMigration.apply(
                                 c,
-                                replica,
+                                replica.schema(),
                                 sources(sources),
                                 allowDestructive,
                                 "test",
                                 Instant.ofEpochMilli(++migrations));
-                        replica.finish();
+                        replica.recorder().finish();
                         return applied;
                     })
                     .join();
@@ -84,11 +84,11 @@ class SchemaTestBase {
     /** Writes like an application. */
     void write(String... statements) {
         database.write(c -> {
-                    replica.begin("7");
+                    replica.recorder().begin("7");
                     for (String sql : statements) {
                         Statements.execute(c, Statement.of(sql));
                     }
-                    return replica.finish();
+                    return replica.recorder().finish();
                 })
                 .join();
     }
@@ -108,7 +108,7 @@ class SchemaTestBase {
 
     /** Merges changes like those received from another node. */
     void merge(List<Change> changes) {
-        database.write(c -> replica.merge(c, changes)).join();
+        database.write(c -> replica.merges().merge(c, changes)).join();
     }
 
     List<Row> query(String sql) {

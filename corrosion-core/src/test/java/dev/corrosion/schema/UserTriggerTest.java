@@ -42,11 +42,11 @@ class UserTriggerTest extends SchemaTestBase {
         write("INSERT INTO t VALUES (1, 2, 3)");
         other.merge(changes());
 
-        assertThat(replica.version()).isEqualTo(1);
+        assertThat(replica.own().version()).isEqualTo(1);
         assertThat(query("SELECT what FROM log")).hasSize(1);
         assertThat(other.query("SELECT * FROM t")).isEqualTo(query("SELECT * FROM t"));
         assertThat(other.query("SELECT * FROM log")).isEqualTo(query("SELECT * FROM log"));
-        assertThat(other.replica.version()).isZero();
+        assertThat(other.replica.own().version()).isZero();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.corrosion.simulation;
 
 import dev.corrosion.Statement;
+import dev.corrosion.crdt.OwnActor;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.node.SimulatedNode;
 import java.nio.file.Path;
@@ -67,7 +68,7 @@ final class Storm {
                 Duration.ofMinutes(30),
                 1000,
                 SimulatedNode.SNAPSHOT_BYTES,
-                Replica.MAX_SKIPPED_VERSIONS,
+                OwnActor.MAX_SKIPPED_VERSIONS,
                 MAX_BYTES_PER_SECOND,
                 5_000);
         this.world = new World(seed, settings, directory, PlantedBug.NONE, trace);

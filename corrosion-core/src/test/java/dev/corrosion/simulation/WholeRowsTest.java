@@ -8,6 +8,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.WriteResult;
+import dev.corrosion.crdt.OwnActor;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.feature.Software;
 import dev.corrosion.protocol.Changes;
@@ -57,7 +58,7 @@ class WholeRowsTest {
             Duration.ofHours(1),
             SNAPSHOT_VERSIONS,
             Long.MAX_VALUE,
-            Replica.MAX_SKIPPED_VERSIONS,
+            OwnActor.MAX_SKIPPED_VERSIONS,
             CorrosionOptions.DEFAULT_MAX_BYTES_PER_SECOND,
             0);
 

@@ -252,7 +252,7 @@ public final class SyncServer implements AutoCloseable {
 
     /** Completes when everything committed so far by this node is on disk. */
     private CompletableFuture<Void> durable() {
-        return ledger.whenHeld(replica.actorId(), replica.version());
+        return ledger.whenHeld(replica.own().id(), replica.own().version());
     }
 
     private void admit(ActorId peer, Supplier<StreamedResponse.Source> source, ExchangeResponder responder) {

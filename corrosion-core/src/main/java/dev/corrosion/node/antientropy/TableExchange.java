@@ -179,7 +179,7 @@ public final class TableExchange {
                                 ? Set.of()
                                 : new KeptTables(
                                                 connection,
-                                                context.replica(),
+                                                context.replica().schema(),
                                                 context.options().application())
                                         .learn(news);
                         return new Learned(changed, ClusterTables.read(connection));

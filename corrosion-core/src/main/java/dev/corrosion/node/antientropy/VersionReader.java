@@ -144,8 +144,8 @@ final class VersionReader {
         count = (seq == 0 ? 0 : count) + changes.size();
         fillsCells = (seq > 0 && fillsCells) || page.fillsCells();
         boolean intact = page.last()
-                && actor.equals(replica.actorId())
-                && replica.sizes().isIntact(version, count);
+                && actor.equals(replica.own().id())
+                && replica.recorder().sizes().isIntact(version, count);
         return new VersionPart(actor, version, seq, toSeq, page.last(), changes, intact && fillsCells, intact);
     }
 

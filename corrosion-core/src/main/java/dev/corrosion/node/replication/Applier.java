@@ -135,7 +135,7 @@ public final class Applier {
 
     private Outcome apply(Connection connection, List<? extends ApplyEvent> batch, boolean savepoints)
             throws SQLException {
-        ApplyTransaction transaction = new ApplyTransaction(connection, replica, ledger, rejections, savepoints);
+        ApplyTransaction transaction = new ApplyTransaction(connection, replica.merges(), replica.statements(), ledger, rejections, savepoints);
         Outcome outcome = new Outcome(transaction);
         long now = holdBack.advance(counters.timings.now());
         if (failed) {
@@ -311,10 +311,10 @@ public final class Applier {
      * database is an older copy.
      */
     private boolean isOwn(ActorId actor, long version, Outcome outcome) {
-        if (!actor.equals(replica.actorId())) {
+        if (!actor.equals(replica.own().id())) {
             return false;
         }
-        if (version > replica.version()) {
+        if (version > replica.own().version()) {
             outcome.ownHead = Math.max(outcome.ownHead, version);
         }
         return true;
@@ -326,8 +326,8 @@ public final class Applier {
      * V8). Any thread.
      */
     public void peerHolds(Map<ActorId, ActorVersions> holds) {
-        long head = holds.getOrDefault(replica.actorId(), ActorVersions.NONE).head();
-        if (head > replica.version() || replica.isSkipped(head)) {
+        long head = holds.getOrDefault(replica.own().id(), ActorVersions.NONE).head();
+        if (head > replica.own().version() || replica.own().isSkipped(head)) {
             foundOwn(head);
         }
     }

@@ -7,7 +7,8 @@ import dev.corrosion.crdt.IncompleteRow;
 import dev.corrosion.crdt.IncompleteRows;
 import dev.corrosion.crdt.IncompleteRows.Evidence;
 import dev.corrosion.crdt.MergeException;
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.Merges;
+import dev.corrosion.store.PreparedStatements;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
@@ -60,7 +61,8 @@ final class ApplyTransaction implements HoldBackQueue.Target {
     long changes;
 
     private final Connection connection;
-    private final Replica replica;
+    private final Merges merges;
+    private final PreparedStatements statements;
     private final Ledger ledger;
     private final RejectedVersions rejections;
 
@@ -69,13 +71,14 @@ final class ApplyTransaction implements HoldBackQueue.Target {
 
     /** @param savepoints whether a version that does not fit is left out; otherwise it fails the transaction */
     ApplyTransaction(
-            Connection connection, Replica replica, Ledger ledger, RejectedVersions rejections, boolean savepoints)
+            Connection connection, Merges merges, PreparedStatements statements, Ledger ledger, RejectedVersions rejections, boolean savepoints)
             throws SQLException {
         this.connection = connection;
-        this.replica = replica;
+        this.merges = merges;
+        this.statements = statements;
         this.ledger = ledger;
         this.update = ledger.update();
-        this.incomplete = replica.incompleteRows(connection);
+        this.incomplete = merges.incompleteRows(connection);
         this.rejections = rejections;
         this.savepoints = savepoints;
     }
@@ -140,7 +143,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
     private boolean mayHaveParts(PendingVersion version) throws SQLException {
         return (version.received.fetched()
                         || version.range.first() <= ledger.of(version.actor).head())
-                && PartialVersions.exist(replica.statements());
+                && PartialVersions.exist(statements);
     }
 
     /** Returns whether the version fits. */
@@ -159,7 +162,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
 
     private void mergePart(VersionPart part, Evidence evidence) throws SQLException {
         List<Change> whole = incomplete.admit(part.changes(), evidence);
-        tables.addAll(replica.applyVersions(connection, whole).tables());
+        tables.addAll(merges.applyVersions(connection, whole).tables());
         changes += part.changes().size();
         if (incomplete.hasChanged()) {
             noteRevealed(whole);
@@ -173,7 +176,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
             boolean confirmed = checked.whole().get(i);
             MergeException failure = attempt(() -> {
                 List<Change> stored = incomplete.release(row, confirmed);
-                tables.addAll(replica.applyVersions(connection, stored).tables());
+                tables.addAll(merges.applyVersions(connection, stored).tables());
                 noteRevealed(stored);
             });
             if (failure != null) {
@@ -200,15 +203,15 @@ final class ApplyTransaction implements HoldBackQueue.Target {
             return null;
         }
         MergeException failure = null;
-        replica.statements().get("SAVEPOINT __corrosion_version").execute();
+        statements.get("SAVEPOINT __corrosion_version").execute();
         try {
             step.run();
         } catch (MergeException e) {
-            replica.statements().get("ROLLBACK TO __corrosion_version").execute();
-            replica.mergeUndone();
+            statements.get("ROLLBACK TO __corrosion_version").execute();
+            merges.mergeUndone();
             failure = e;
         }
-        replica.statements().get("RELEASE __corrosion_version").execute();
+        statements.get("RELEASE __corrosion_version").execute();
         return failure;
     }
 

@@ -211,13 +211,13 @@ public final class LocalWriter {
         @Override
         public Committed run(Connection connection) throws SQLException {
             begun = counters.timings.now();
-            replica.begin(clock.instant());
+            replica.recorder().begin(clock.instant());
             List<Executed> executed = body.run(connection);
-            LocalTransaction transaction = replica.finish();
+            LocalTransaction transaction = replica.recorder().finish();
             guard.requireOwn(transaction.tables());
-            replica.roles().requireDeclared(transaction.tables());
+            replica.schema().roles().requireDeclared(transaction.tables());
             WriteResult result = new WriteResult(
-                    replica.actorId(),
+                    replica.own().id(),
                     transaction.version(),
                     executed.stream().map(Executed::rows).toList(),
                     executed.stream().map(Executed::returned).toList());
@@ -240,13 +240,13 @@ public final class LocalWriter {
             if (version == 0) {
                 return null;
             }
-            ChangePage page = replica.changes(transaction, Broadcast.MAX_FRAME_BYTES);
+            ChangePage page = replica.recorder().changes(transaction, Broadcast.MAX_FRAME_BYTES);
             if (!page.last() || page.changes().isEmpty()) {
                 return null;
             }
             long toSeq = page.changes().get(page.changes().size() - 1).seq();
             VersionPart part = new VersionPart(
-                    replica.actorId(), version, 0, toSeq, true, page.changes(), page.fillsCells(), false);
+                    replica.own().id(), version, 0, toSeq, true, page.changes(), page.fillsCells(), false);
             // A single change may be larger than the requested page.
             return part.estimatedBytes() > Broadcast.MAX_FRAME_BYTES + PART_OVERHEAD ? null : part;
         }

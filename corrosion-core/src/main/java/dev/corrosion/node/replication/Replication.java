@@ -117,7 +117,7 @@ public final class Replication {
      */
     public void publish(long version, @Nullable VersionPart part) {
         context.database().whenDurable(() -> {
-            context.replica().announced(version);
+            context.replica().own().announced(version);
             context.ledger().ownCommitted(version);
             broadcast(version, part);
         });
@@ -129,7 +129,7 @@ public final class Replication {
 
     /** Drops what was kept of the content that a snapshot has replaced. On the writer thread. */
     public synchronized void contentReplaced() throws SQLException {
-        replacedAfter = context.replica().version();
+        replacedAfter = context.replica().own().version();
         applier.contentReplaced();
         broadcaster.contentReplaced();
     }
@@ -181,7 +181,7 @@ public final class Replication {
         @Override
         public void databaseOutdated() {
             writer.refuse(RestoredDatabase.PROBLEM);
-            RestoredDatabase.found(context.database(), context.replica());
+            RestoredDatabase.found(context.database(), context.replica().own());
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.corrosion.node.replication;
 
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.OwnActor;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.store.Database;
 import org.slf4j.Logger;
@@ -22,12 +22,12 @@ public final class RestoredDatabase {
     private RestoredDatabase() {}
 
     /** Logs the problem and prepares a new identity for the next start. */
-    public static void found(Database database, Replica replica) {
+    public static void found(Database database, OwnActor own) {
         log.error(PROBLEM);
         database.writeInternal(connection -> {
-                    replica.renewIdentityAtNextOpen(connection);
+                    own.renewIdentityAtNextOpen(connection);
                     // Versions written since the start have numbers that other nodes use for different ones.
-                    Ledger.adopt(connection, replica.actorId(), replica.versionAtOpen());
+                    Ledger.adopt(connection, own.id(), own.versionAtOpen());
                     return true;
                 })
                 .exceptionally(failure -> {

@@ -35,7 +35,7 @@ public record NodeContext(
 
     /** Returns the identity of this node's database. */
     public ActorId self() {
-        return replica.actorId();
+        return replica.own().id();
     }
 
     public Clock clock() {
@@ -48,7 +48,7 @@ public record NodeContext(
      */
     public Map<ActorId, ActorVersions> committedVersions() {
         Map<ActorId, ActorVersions> versions = new HashMap<>(ledger.snapshot());
-        long own = replica.version();
+        long own = replica.own().version();
         if (own > 0) {
             versions.put(self(), new ActorVersions(own, RangeSet.EMPTY));
         }

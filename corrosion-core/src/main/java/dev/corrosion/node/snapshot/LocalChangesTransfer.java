@@ -125,7 +125,7 @@ public final class LocalChangesTransfer {
                 }
                 if (stranger || isNew(found)) {
                     if (seq == 0) {
-                        copy.replica().advanceTo(connection, version);
+                        copy.replica().own().advanceTo(connection, version);
                     }
                     List<Change> changes = insertion(row, found, version, seq, now);
                     merge(connection, changes);
@@ -180,7 +180,7 @@ public final class LocalChangesTransfer {
                 .filter(change -> change.site().equals(self) && change.cl() == 1 && change.colVersion() > 1)
                 .forEach(change -> updated.add(new Row(change.table(), PackedPk.of(change.pk()))));
         try {
-            copy.replica().mergeVersions(connection, live, changes);
+            copy.replica().merges().mergeVersions(connection, live, changes);
             return true;
         } catch (MergeException e) {
             leftOut += changes.size();

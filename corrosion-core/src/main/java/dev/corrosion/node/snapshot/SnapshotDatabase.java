@@ -2,6 +2,7 @@ package dev.corrosion.node.snapshot;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions.SchemaSource;
+import dev.corrosion.crdt.OwnActor;
 import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.crdt.Replica;
 import dev.corrosion.crdt.Tombstones;
@@ -65,7 +66,7 @@ final class SnapshotDatabase implements AutoCloseable {
         ActorId self = context.self();
         Connection connection = DatabaseBackup.openExclusive(file);
         try {
-            PreviousIdentity peer = transaction(connection, null, c -> Replica.assume(c, self));
+            PreviousIdentity peer = transaction(connection, null, c -> OwnActor.assume(c, self));
             Ledger theirs = Ledger.load(connection, peer.actorId(), peer.version());
             Replica replica = Replica.offline(self);
             replica.configure(connection);
@@ -102,16 +103,16 @@ final class SnapshotDatabase implements AutoCloseable {
                 statement.execute("DROP TABLE " + SqlNames.quote(table));
             }
         }
-        replica.begin("0");
+        replica.recorder().begin("0");
         SchemaMigration.disown(connection);
         SchemaMigration.apply(
                 connection,
-                replica,
+                replica.schema(),
                 schema,
                 false,
                 context.options().application(),
                 context.clock().instant());
-        if (replica.finish().version() != 0) {
+        if (replica.recorder().finish().version() != 0) {
             throw new SQLException("the declared schema would turn rows of the snapshot into changes of this node");
         }
         return true;
@@ -133,7 +134,7 @@ final class SnapshotDatabase implements AutoCloseable {
         try (Connection connection = DatabaseBackup.openExclusive(file)) {
             Replica replica = Replica.offline(new ActorId(new UUID(0, 0))); // the file has its identity
             replica.configure(connection);
-            transaction(connection, replica, c -> new KeptTables(c, replica, "").park());
+            transaction(connection, replica, c -> new KeptTables(c, replica.schema(), "").park());
         }
     }
 

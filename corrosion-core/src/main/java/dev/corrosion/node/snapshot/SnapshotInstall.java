@@ -112,7 +112,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         LocalChangesTransfer.Result result = copy.transaction(offline -> bring(connection, offline));
         DatabaseBackup.matchPageSize(copy.connection(), connection);
         copy.close();
-        replica.reserve(Math.max(result.recorded(), replica.version()));
+        replica.own().reserve(Math.max(result.recorded(), replica.own().version()));
         listener.contentChanges();
         try {
             DatabaseBackup.restore(connection, file);
@@ -136,17 +136,17 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
                     "this node and the peer were separated for too long; an operator must decide which of them is to stay");
         }
         Replica prepared = copy.replica();
-        prepared.advanceTo(offline, replica.version());
-        new KeptTables(offline, prepared, context.options().application())
+        prepared.own().advanceTo(offline, replica.own().version());
+        new KeptTables(offline, prepared.schema(), context.options().application())
                 .learn(ClusterTables.read(connection).all());
         LocalChangesTransfer carryOver =
-                new LocalChangesTransfer(connection, replica.tables(), replica.actorId(), copy);
+                new LocalChangesTransfer(connection, replica.tables(), replica.own().id(), copy);
         LocalChangesTransfer.Result result;
         if (missedNothing) {
             carryOver.all(offline, here);
             result = new LocalChangesTransfer.Result(carryOver.leftOut(), 0);
         } else {
-            result = carryOver.ownOnly(offline, replica.version(), stranger, clock.instant());
+            result = carryOver.ownOnly(offline, replica.own().version(), stranger, clock.instant());
         }
         Tombstones there = prepared.tombstones(offline);
         there.extend(horizon);

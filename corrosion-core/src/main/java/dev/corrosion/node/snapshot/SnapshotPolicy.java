@@ -1,6 +1,6 @@
 package dev.corrosion.node.snapshot;
 
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.OwnActor;
 import dev.corrosion.ledger.RangeSet;
 import java.util.Collection;
 
@@ -25,7 +25,7 @@ public record SnapshotPolicy(long moreVersions, long moreBytes, long farVersions
      * measured.
      */
     public static final SnapshotPolicy DEFAULT =
-            new SnapshotPolicy(10_000, 16L << 20, 200_000, Replica.MAX_SKIPPED_VERSIONS);
+            new SnapshotPolicy(10_000, 16L << 20, 200_000, OwnActor.MAX_SKIPPED_VERSIONS);
 
     /**
      * Divides {@link #moreBytes} for a node that is joining. A snapshot of 10 MB is in place after 1 to 2 s, the same rows one by

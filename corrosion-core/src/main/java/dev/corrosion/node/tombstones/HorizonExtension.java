@@ -76,16 +76,16 @@ final class HorizonExtension implements WriteTask<Boolean> {
         }
         forgotten = gone.remove(connection, tombstones.extend(extension));
         if (fresh) {
-            replica.begin(clock.instant());
+            replica.recorder().begin(clock.instant());
             tombstones.liftOwnRows();
-            LocalTransaction lifted = replica.finish();
+            LocalTransaction lifted = replica.recorder().finish();
             version = lifted.version();
         }
         return true;
     }
 
     private Set<ActorId> kept() {
-        Set<ActorId> kept = new HashSet<>(Set.of(replica.actorId()));
+        Set<ActorId> kept = new HashSet<>(Set.of(replica.own().id()));
         members.members().stream().map(MemberRecord::id).forEach(kept::add);
         return kept;
     }

@@ -131,7 +131,7 @@ public final class TombstoneCollector {
         this.partings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
         this.known = HorizonFingerprint.of(state.horizon());
         this.rule = new TombstoneRule(
-                replica.actorId(),
+                replica.own().id(),
                 retention.toMillis(),
                 state.horizon(),
                 new TombstoneEpoch(state.epoch().passed(), state.epoch().startedAt()));

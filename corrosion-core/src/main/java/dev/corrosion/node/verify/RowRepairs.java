@@ -3,7 +3,7 @@ package dev.corrosion.node.verify;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.ComparedTable;
 import dev.corrosion.crdt.MergeException;
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.Merges;
 import dev.corrosion.crdt.RowComparison;
 import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.RowReader;
@@ -31,7 +31,7 @@ final class RowRepairs implements WriteTask<RowRepairs.Result> {
     /** Bytes of this node's rows to read, beyond the first, before the rest must be requested again. */
     static final long MAX_BYTES = 1 << 20;
 
-    private final Replica replica;
+    private final Merges merges;
     private final Supplier<Map<ActorId, ActorVersions>> committedVersions;
     private final Supplier<HorizonFingerprint> horizon;
     private final HorizonFingerprint expected;
@@ -65,7 +65,7 @@ final class RowRepairs implements WriteTask<RowRepairs.Result> {
      * @param warnings log for rows that do not fit
      */
     RowRepairs(
-            Replica replica,
+            Merges merges,
             Supplier<Map<ActorId, ActorVersions>> committedVersions,
             Supplier<HorizonFingerprint> horizon,
             HorizonFingerprint expected,
@@ -74,7 +74,7 @@ final class RowRepairs implements WriteTask<RowRepairs.Result> {
             List<RowState> theirRows,
             boolean admitted,
             RateLimitedLog warnings) {
-        this.replica = replica;
+        this.merges = merges;
         this.committedVersions = committedVersions;
         this.horizon = horizon;
         this.expected = expected;
@@ -131,7 +131,7 @@ final class RowRepairs implements WriteTask<RowRepairs.Result> {
 
     private boolean repair(Connection connection, RowState from, RowState to) throws SQLException {
         try {
-            replica.repair(connection, scope.table(), from, to);
+            merges.repair(connection, scope.table(), from, to);
             return true;
         } catch (MergeException e) {
             warnings.warn("Failed to repair a row of table {}: {}", scope.table(), e.toString());

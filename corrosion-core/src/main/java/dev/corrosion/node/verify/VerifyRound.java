@@ -247,7 +247,7 @@ final class VerifyRound {
             VerifyStates theirs) {
         boolean admitted = parts.guard().mayWrite(from.credentials(), table.name());
         RowRepairs repairs = new RowRepairs(
-                parts.context().replica(),
+                parts.context().replica().merges(),
                 parts.context()::committedVersions,
                 parts.horizon(),
                 horizon,

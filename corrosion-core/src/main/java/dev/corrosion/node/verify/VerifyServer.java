@@ -267,7 +267,7 @@ public final class VerifyServer {
     private CompletableFuture<Answer> repair(Peer peer, VerifyRepair question) {
         String table = question.scope().table();
         RowRepairs repairs = new RowRepairs(
-                context.replica(),
+                context.replica().merges(),
                 context::committedVersions,
                 horizons,
                 require(question.horizon()),

@@ -75,7 +75,7 @@ final class TombstoneNode implements AutoCloseable {
                 }
             }
             for (String table : TABLES) {
-                replica.adopt(c, table);
+                replica.schema().adopt(c, table);
             }
             Ledger.createTables(c);
             PartialVersions.createTable(c);
@@ -137,15 +137,15 @@ final class TombstoneNode implements AutoCloseable {
 
     private @Nullable Version writeLocally(LocalWrite body) throws SQLException {
         List<Version> versions = transaction(c -> {
-            replica.begin("1");
+            replica.recorder().begin("1");
             body.run(c);
-            LocalTransaction done = replica.finish();
+            LocalTransaction done = replica.recorder().finish();
             return done.version() == 0
                     ? List.of()
                     : List.of(new Version(
                             id,
                             done.version(),
-                            replica.changes(done, Integer.MAX_VALUE).changes()));
+                            replica.recorder().changes(done, Integer.MAX_VALUE).changes()));
         });
         if (versions.isEmpty()) {
             return null;
@@ -170,7 +170,7 @@ final class TombstoneNode implements AutoCloseable {
         Ledger.Update update = ledger.update();
         transaction(c -> {
             for (Version version : missing) {
-                replica.mergeVersions(c, version.changes());
+                replica.merges().mergeVersions(c, version.changes());
                 update.applied(version.actor(), version.version(), version.version());
             }
             update.store(c);
@@ -320,7 +320,7 @@ final class TombstoneNode implements AutoCloseable {
             statement.execute("UPDATE __corrosion_floor SET cl = 0");
         }
         for (String table : TABLES) {
-            replica.refresh(c, table);
+            replica.schema().refresh(c, table);
         }
     }
 

@@ -46,16 +46,16 @@ class TombstoneSweepTest {
 
     private void write(String... sql) {
         database.write(c -> {
-                    replica.begin("1");
+                    replica.recorder().begin("1");
                     try (Statement statement = c.createStatement()) {
                         for (String one : sql) {
                             statement.execute(one);
                             if (one.startsWith("CREATE")) {
-                                replica.adopt(c, one.split(" ", 4)[2]);
+                                replica.schema().adopt(c, one.split(" ", 4)[2]);
                             }
                         }
                     }
-                    return replica.finish();
+                    return replica.recorder().finish();
                 })
                 .join();
     }

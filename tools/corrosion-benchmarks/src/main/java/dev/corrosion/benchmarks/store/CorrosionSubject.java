@@ -28,26 +28,26 @@ final class CorrosionSubject extends ReplicatedSubject<Change> {
     void createTable() throws SQLException {
         begin();
         execute(CREATE_TABLE);
-        replica.adopt(connection(), "services");
+        replica.schema().adopt(connection(), "services");
         commit();
     }
 
     @Override
     void begin() throws SQLException {
         super.begin();
-        replica.begin(timestamp());
+        replica.recorder().begin(timestamp());
     }
 
     @Override
     void commit() throws SQLException {
-        replica.finish();
+        replica.recorder().finish();
         super.commit();
         replica.committed();
     }
 
     @Override
     long version() {
-        return replica.version();
+        return replica.own().version();
     }
 
     @Override
@@ -57,7 +57,7 @@ final class CorrosionSubject extends ReplicatedSubject<Change> {
         long from = 0;
         try (ChangeReader reader = ChangeReader.of(connection(), replica.tables())) {
             do {
-                page = reader.read(replica.actorId(), version, from, PAGE_BYTES);
+                page = reader.read(replica.own().id(), version, from, PAGE_BYTES);
                 changes.addAll(page.changes());
                 from = changes.isEmpty() ? 0 : changes.get(changes.size() - 1).seq() + 1;
             } while (!page.last());
@@ -68,7 +68,7 @@ final class CorrosionSubject extends ReplicatedSubject<Change> {
     @Override
     void merge(List<Change> changes) throws SQLException {
         super.begin();
-        replica.merge(connection(), changes);
+        replica.merges().merge(connection(), changes);
         super.commit();
         replica.committed();
     }

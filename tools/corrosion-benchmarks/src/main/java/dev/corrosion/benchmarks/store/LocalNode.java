@@ -31,7 +31,7 @@ final class LocalNode implements AutoCloseable {
         database = Database.open(file, new DatabaseOptions(synchronous, timeout, timeout), replica);
         database.write(connection -> {
                     PlainSql.execute(connection, Subject.CREATE_TABLE);
-                    replica.adopt(connection, "services");
+                    replica.schema().adopt(connection, "services");
                     return true;
                 })
                 .join();
@@ -40,10 +40,10 @@ final class LocalNode implements AutoCloseable {
     /** Returns a future that completes when the statement has been committed. */
     CompletableFuture<ChangePage> write(Statement statement) {
         WriteTask<ChangePage> task = connection -> {
-            replica.begin(Subject.timestamp());
+            replica.recorder().begin(Subject.timestamp());
             Statements.execute(replica.statements(), statement, Statements.MAX_RETURNED_ROWS);
-            LocalTransaction transaction = replica.finish();
-            return replica.changes(transaction, MAX_SENT_BYTES);
+            LocalTransaction transaction = replica.recorder().finish();
+            return replica.recorder().changes(transaction, MAX_SENT_BYTES);
         };
         return database.write(task);
     }
