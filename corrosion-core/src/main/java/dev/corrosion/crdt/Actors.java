@@ -2,11 +2,12 @@ package dev.corrosion.crdt;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.store.PreparedStatements;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Maps actors to their short numbers in this database, with a bounded cache. On the writer thread. */
 final class Actors {
@@ -34,18 +35,15 @@ final class Actors {
         if (known != null) {
             return known;
         }
-        PreparedStatement insert =
-                statements.get("INSERT INTO __corrosion_actor (actor) VALUES (?) ON CONFLICT DO NOTHING");
-        insert.setBytes(1, actor.bytes());
-        insert.executeUpdate();
-        PreparedStatement select = statements.get("SELECT id FROM __corrosion_actor WHERE actor = ?");
-        select.setBytes(1, actor.bytes());
-        try (ResultSet row = select.executeQuery()) {
-            row.next();
-            long number = row.getLong(1);
-            remember(actor, number);
-            return number;
-        }
+        statements.update("INSERT INTO __corrosion_actor (actor) VALUES (?) ON CONFLICT DO NOTHING", actor.bytes());
+        long number = Objects.requireNonNull(find(statements, actor));
+        remember(actor, number);
+        return number;
+    }
+
+    /** Returns the number of an actor, or null if it has none. */
+    static @Nullable Long find(PreparedStatements statements, ActorId actor) throws SQLException {
+        return statements.number("SELECT id FROM __corrosion_actor WHERE actor = ?", actor.bytes());
     }
 
     ActorId actor(long number) throws SQLException {
@@ -53,9 +51,7 @@ final class Actors {
         if (known != null) {
             return known;
         }
-        PreparedStatement select = statements.get("SELECT actor FROM __corrosion_actor WHERE id = ?");
-        select.setLong(1, number);
-        try (ResultSet row = select.executeQuery()) {
+        try (ResultSet row = statements.query("SELECT actor FROM __corrosion_actor WHERE id = ?", number)) {
             row.next();
             ActorId actor = ActorId.of(row.getBytes(1));
             remember(actor, number);

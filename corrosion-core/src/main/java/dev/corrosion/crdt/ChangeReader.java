@@ -3,8 +3,6 @@ package dev.corrosion.crdt;
 import dev.corrosion.ActorId;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,11 +37,7 @@ public final class ChangeReader implements AutoCloseable {
             this.tables.add(new TableChanges(statements, table));
         }
         this.unexplained = UnknownTableRecords.read(statements, tables);
-        try (ResultSet row = statements
-                .get("SELECT 1 FROM " + DeferredChanges.TABLE + " LIMIT 1")
-                .executeQuery()) {
-            this.parked = row.next();
-        }
+        this.parked = statements.exists("SELECT 1 FROM " + DeferredChanges.TABLE + " LIMIT 1");
     }
 
     /**
@@ -64,7 +58,7 @@ public final class ChangeReader implements AutoCloseable {
      *     and changes with the same seq are never separated: the next page starts at the last seq plus one
      */
     public ChangePage read(ActorId site, long version, long fromSeq, int maxBytes) throws SQLException {
-        Long actor = ActorRecords.number(statements, site);
+        Long actor = Actors.find(statements, site);
         if (actor == null) {
             return new ChangePage(List.of(), true, true);
         }
@@ -104,7 +98,7 @@ public final class ChangeReader implements AutoCloseable {
      * reveals that.
      */
     public long nextSurviving(ActorId site, long from, long to) throws SQLException {
-        Long actor = ActorRecords.number(statements, site);
+        Long actor = Actors.find(statements, site);
         long lowest = 0;
         if (actor != null) {
             List<String> clocks = new ArrayList<>(unexplained.clocks());
@@ -126,13 +120,8 @@ public final class ChangeReader implements AutoCloseable {
     private long nextSurviving(String clock, long actor, long from, long to) throws SQLException {
         Skip skip = skips.get(clock);
         if (skip == null || skip.actor() != actor || from < skip.from() || from > skip.next()) {
-            PreparedStatement select = statements.get(nextSurvivingSql(clock));
-            select.setLong(1, actor);
-            select.setLong(2, from);
-            select.setLong(3, Long.MAX_VALUE);
-            try (ResultSet row = select.executeQuery()) {
-                skip = new Skip(actor, from, row.next() ? row.getLong(1) : Long.MAX_VALUE);
-            }
+            Long next = statements.number(nextSurvivingSql(clock), actor, from, Long.MAX_VALUE);
+            skip = new Skip(actor, from, next == null ? Long.MAX_VALUE : next);
             skips.put(clock, skip);
         }
         return skip.next() <= to && skip.next() != Long.MAX_VALUE ? skip.next() : 0;
@@ -160,15 +149,7 @@ public final class ChangeReader implements AutoCloseable {
     }
 
     private List<ActorId> actors() throws SQLException {
-        List<ActorId> actors = new ArrayList<>();
-        try (ResultSet rows = statements
-                .get("SELECT actor FROM __corrosion_actor ORDER BY id")
-                .executeQuery()) {
-            while (rows.next()) {
-                actors.add(ActorId.of(rows.getBytes(1)));
-            }
-        }
-        return actors;
+        return statements.list("SELECT actor FROM __corrosion_actor ORDER BY id", row -> ActorId.of(row.getBytes(1)));
     }
 
     private static boolean sameSeq(List<Change> changes, Change next) {

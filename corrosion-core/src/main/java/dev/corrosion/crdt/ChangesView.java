@@ -3,9 +3,7 @@ package dev.corrosion.crdt;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -32,17 +30,7 @@ final class ChangesView {
 
     /** Creates or replaces the view. Tables beyond the limit are left out. */
     static void create(Connection connection, Collection<ReplicatedTable> tables) throws SQLException {
-        String wanted = sql(tables);
-        try (Statement statement = connection.createStatement()) {
-            try (ResultSet row = statement.executeQuery("SELECT 1 FROM sqlite_schema WHERE type = 'view' AND name = "
-                    + SqlNames.literal(NAME) + " AND sql = " + SqlNames.literal(wanted))) {
-                if (row.next()) {
-                    return;
-                }
-            }
-            statement.execute("DROP VIEW IF EXISTS " + NAME);
-            statement.execute(wanted);
-        }
+        PlainSql.keepView(connection, NAME, sql(tables));
     }
 
     private static String sql(Collection<ReplicatedTable> tables) {

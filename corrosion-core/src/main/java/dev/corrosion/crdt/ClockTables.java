@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -176,15 +177,13 @@ final class ClockTables {
     static final String IS_TOMBSTONE = "n = 0 AND cl % 2 = 0 AND actor IS NOT NULL";
 
     /** Drops an index of tombstones that earlier versions maintained, at the cost of a write per deletion. */
-    static void dropTombstoneIndex(Statement statement, long table) throws SQLException {
-        statement.execute("DROP INDEX IF EXISTS " + rows(table) + "_tombstone");
+    static void dropTombstoneIndex(Connection connection, long table) throws SQLException {
+        PlainSql.execute(connection, "DROP INDEX IF EXISTS " + rows(table) + "_tombstone");
     }
 
     /** Drops the tables. */
     static void drop(Connection connection, long table) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("DROP TABLE IF EXISTS " + cells(table));
-            statement.execute("DROP TABLE IF EXISTS " + rows(table));
-        }
+        PlainSql.execute(connection, "DROP TABLE IF EXISTS " + cells(table));
+        PlainSql.execute(connection, "DROP TABLE IF EXISTS " + rows(table));
     }
 }

@@ -6,7 +6,6 @@ import dev.corrosion.store.PreparedStatements;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -20,6 +19,8 @@ final class DeferredChanges {
     static final String TABLE = InternalTables.PREFIX + "parked";
 
     private static final String COLUMNS = "tbl, pk, cid, val, cv, version, actor, cl, seq, ts";
+    private static final String SELECT = "SELECT " + COLUMNS
+            + ", (SELECT a.actor FROM __corrosion_actor a WHERE a.id = p.actor) FROM " + TABLE + " p";
 
     private DeferredChanges() {}
 
@@ -38,12 +39,8 @@ final class DeferredChanges {
         if (isBuried(statements, change)) {
             return false;
         }
-        PreparedStatement select = statements.get("SELECT " + COLUMNS + ", (SELECT a.actor FROM __corrosion_actor a"
-                + " WHERE a.id = p.actor) FROM " + TABLE + " p WHERE tbl = ? AND pk = ? AND cid = ?");
-        select.setString(1, change.table());
-        select.setBytes(2, change.pk());
-        select.setString(3, change.cid());
-        try (ResultSet row = select.executeQuery()) {
+        String cell = SELECT + " WHERE tbl = ? AND pk = ? AND cid = ?";
+        try (ResultSet row = statements.query(cell, change.table(), change.pk(), change.cid())) {
             if (row.next() && !wins(change, read(row))) {
                 return false;
             }
@@ -69,22 +66,14 @@ final class DeferredChanges {
 
     /** Returns whether a later life or the deletion of the row is stored. */
     private static boolean isBuried(PreparedStatements statements, Change change) throws SQLException {
-        PreparedStatement select = statements.get(
-                "SELECT 1 FROM " + TABLE + " WHERE tbl = ? AND pk = ? AND cid = '" + Change.SENTINEL + "' AND cl > ?");
-        select.setString(1, change.table());
-        select.setBytes(2, change.pk());
-        select.setLong(3, change.cl());
-        try (ResultSet row = select.executeQuery()) {
-            return row.next();
-        }
+        String select =
+                "SELECT 1 FROM " + TABLE + " WHERE tbl = ? AND pk = ? AND cid = '" + Change.SENTINEL + "' AND cl > ?";
+        return statements.exists(select, change.table(), change.pk(), change.cl());
     }
 
     private static void bury(PreparedStatements statements, Change sentinel) throws SQLException {
-        PreparedStatement delete = statements.get("DELETE FROM " + TABLE + " WHERE tbl = ? AND pk = ? AND cl < ?");
-        delete.setString(1, sentinel.table());
-        delete.setBytes(2, sentinel.pk());
-        delete.setLong(3, sentinel.cl());
-        delete.executeUpdate();
+        String delete = "DELETE FROM " + TABLE + " WHERE tbl = ? AND pk = ? AND cl < ?";
+        statements.update(delete, sentinel.table(), sentinel.pk(), sentinel.cl());
     }
 
     private static boolean wins(Change change, Change kept) {
@@ -101,13 +90,9 @@ final class DeferredChanges {
     /** Selects the stored changes of one version in the order of their seqs; see {@link #read}. */
     static ResultSet ofVersion(PreparedStatements statements, long actor, long version, long fromSeq)
             throws SQLException {
-        PreparedStatement select = statements.get("SELECT " + COLUMNS + ", (SELECT a.actor FROM __corrosion_actor a"
-                + " WHERE a.id = p.actor) FROM " + TABLE + " p INDEXED BY " + TABLE
-                + "_version WHERE actor = ? AND version = ? AND seq >= ? ORDER BY seq");
-        select.setLong(1, actor);
-        select.setLong(2, version);
-        select.setLong(3, fromSeq);
-        return select.executeQuery();
+        String select =
+                SELECT + " INDEXED BY " + TABLE + "_version WHERE actor = ? AND version = ? AND seq >= ? ORDER BY seq";
+        return statements.query(select, actor, version, fromSeq);
     }
 
     /** Returns the seq of a row of {@link #ofVersion}. */
@@ -131,49 +116,23 @@ final class DeferredChanges {
 
     /** Returns the stored changes of the next row after this key; empty if there is none. */
     static List<Change> next(PreparedStatements statements, String table, byte[] afterKey) throws SQLException {
-        PreparedStatement select = statements.get("SELECT " + COLUMNS + ", (SELECT a.actor FROM __corrosion_actor a"
-                + " WHERE a.id = p.actor) FROM " + TABLE + " p WHERE tbl = ?1 AND pk = (SELECT min(n.pk) FROM " + TABLE
-                + " n WHERE n.tbl = ?1 AND n.pk > ?2) ORDER BY cid");
-        select.setString(1, table);
-        select.setBytes(2, afterKey);
-        List<Change> changes = new ArrayList<>();
-        try (ResultSet row = select.executeQuery()) {
-            while (row.next()) {
-                changes.add(read(row));
-            }
-        }
-        return changes;
+        String select = SELECT + " WHERE tbl = ?1 AND pk = (SELECT min(n.pk) FROM " + TABLE
+                + " n WHERE n.tbl = ?1 AND n.pk > ?2) ORDER BY cid";
+        return statements.list(select, DeferredChanges::read, table, afterKey);
     }
 
     /** Returns the stored changes of one row. */
     static List<Change> ofRow(PreparedStatements statements, String table, byte[] key) throws SQLException {
-        PreparedStatement select = statements.get("SELECT " + COLUMNS + ", (SELECT a.actor FROM __corrosion_actor a"
-                + " WHERE a.id = p.actor) FROM " + TABLE + " p WHERE tbl = ? AND pk = ? ORDER BY cid");
-        select.setString(1, table);
-        select.setBytes(2, key);
-        List<Change> changes = new ArrayList<>();
-        try (ResultSet row = select.executeQuery()) {
-            while (row.next()) {
-                changes.add(read(row));
-            }
-        }
-        return changes;
+        return statements.list(SELECT + " WHERE tbl = ? AND pk = ? ORDER BY cid", DeferredChanges::read, table, key);
     }
 
     /** Returns whether changes of this table are stored. */
     static boolean exist(PreparedStatements statements, String table) throws SQLException {
-        PreparedStatement select = statements.get("SELECT 1 FROM " + TABLE + " WHERE tbl = ? LIMIT 1");
-        select.setString(1, table);
-        try (ResultSet row = select.executeQuery()) {
-            return row.next();
-        }
+        return statements.exists("SELECT 1 FROM " + TABLE + " WHERE tbl = ? LIMIT 1", table);
     }
 
     static void remove(PreparedStatements statements, Change change) throws SQLException {
-        PreparedStatement delete = statements.get("DELETE FROM " + TABLE + " WHERE tbl = ? AND pk = ? AND cid = ?");
-        delete.setString(1, change.table());
-        delete.setBytes(2, change.pk());
-        delete.setString(3, change.cid());
-        delete.executeUpdate();
+        String delete = "DELETE FROM " + TABLE + " WHERE tbl = ? AND pk = ? AND cid = ?";
+        statements.update(delete, change.table(), change.pk(), change.cid());
     }
 }

@@ -3,8 +3,6 @@ package dev.corrosion.crdt;
 import dev.corrosion.ActorId;
 import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Supplier;
@@ -124,13 +122,8 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
     }
 
     private static ActorId actor(Connection connection, long number) throws SQLException {
-        try (PreparedStatement select =
-                connection.prepareStatement("SELECT actor FROM __corrosion_actor WHERE id = ?")) {
-            select.setLong(1, number);
-            try (ResultSet row = select.executeQuery()) {
-                row.next();
-                return ActorId.of(row.getBytes(1));
-            }
-        }
+        String select = "SELECT actor FROM __corrosion_actor WHERE id = ?";
+        return PlainSql.list(connection, select, row -> ActorId.of(row.getBytes(1)), number)
+                .get(0);
     }
 }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -278,24 +279,13 @@ public final class IncompleteRows {
     }
 
     private int update(String sql, String table, byte[] key) throws SQLException {
-        int rows = bound(statements, sql, table, key).executeUpdate();
+        int rows = statements.update(sql, table, key);
         changed |= rows > 0;
         return rows;
     }
 
-    private static PreparedStatement bound(PreparedStatements statements, String sql, String table, byte[] key)
-            throws SQLException {
-        PreparedStatement statement = statements.get(sql);
-        statement.setString(1, table);
-        statement.setBytes(2, key);
-        return statement;
-    }
-
     static boolean contains(PreparedStatements statements, String table, byte[] key) throws SQLException {
-        try (ResultSet row = bound(statements, "SELECT 1 FROM " + TABLE + " WHERE tbl = ? AND pk = ?", table, key)
-                .executeQuery()) {
-            return row.next();
-        }
+        return statements.exists("SELECT 1 FROM " + TABLE + " WHERE tbl = ? AND pk = ?", table, key);
     }
 
     /** Returns the tables that have incomplete rows, with one index lookup for each. On any connection. */
@@ -317,10 +307,7 @@ public final class IncompleteRows {
 
     /** Returns the number of incomplete rows. On any connection. */
     public static long count(PreparedStatements statements) throws SQLException {
-        try (ResultSet row = statements.get("SELECT count(*) FROM " + TABLE).executeQuery()) {
-            row.next();
-            return row.getLong(1);
-        }
+        return Objects.requireNonNull(statements.number("SELECT count(*) FROM " + TABLE));
     }
 
     /**
@@ -333,12 +320,10 @@ public final class IncompleteRows {
             PreparedStatements statements, List<ReplicatedTable> tables, @Nullable IncompleteRow after, int maxBytes)
             throws SQLException {
         List<IncompleteRow> rows = new ArrayList<>();
-        PreparedStatement select = bound(
-                statements,
+        try (ResultSet row = statements.query(
                 "SELECT tbl, pk FROM " + TABLE + " WHERE (tbl, pk) > (?, ?) ORDER BY tbl, pk",
                 after == null ? "" : after.table(),
-                (after == null ? RowKey.NONE : after.key()).packed());
-        try (ResultSet row = select.executeQuery()) {
+                (after == null ? RowKey.NONE : after.key()).packed())) {
             for (int bytes = 0; bytes < maxBytes && row.next(); ) {
                 String table = row.getString(1);
                 byte[] key = row.getBytes(2);

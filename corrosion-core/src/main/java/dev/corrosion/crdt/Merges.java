@@ -30,7 +30,8 @@ public final class Merges {
      * @throws SQLException if SQLite fails; the transaction must be rolled back
      */
     public MergeResult merge(Connection connection, List<Change> changes) throws SQLException {
-        return atomically(writer.statements(connection), changes, all -> apply(writer.statements(), all, false, versions.last()));
+        return atomically(
+                writer.statements(connection), changes, all -> apply(writer.statements(), all, false, versions.last()));
     }
 
     /**

@@ -2,13 +2,11 @@ package dev.corrosion.crdt;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -63,11 +61,9 @@ public final class OwnActor {
     }
 
     private static @Nullable Path file(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT file FROM pragma_database_list WHERE name = 'main'")) {
-            String file = row.next() ? row.getString(1) : null;
-            return file == null || file.isEmpty() ? null : Path.of(file);
-        }
+        String file = PlainSql.texts(connection, "SELECT file FROM pragma_database_list WHERE name = 'main'")
+                .get(0);
+        return file.isEmpty() ? null : Path.of(file);
     }
 
     /** Reads the identity again, from content that was prepared for this actor. */
@@ -176,9 +172,7 @@ public final class OwnActor {
 
     /** Notes the last version if its records may not show it any more. */
     void noteVersion() throws SQLException {
-        PreparedStatement note = writer.statements().get(
-                "UPDATE __corrosion_meta SET value = ?1 WHERE name = '" + Identity.VERSION + "' AND value < ?1");
-        note.setLong(1, versions.last());
-        note.executeUpdate();
+        String note = "UPDATE __corrosion_meta SET value = ?1 WHERE name = '" + Identity.VERSION + "' AND value < ?1";
+        writer.statements().update(note, versions.last());
     }
 }

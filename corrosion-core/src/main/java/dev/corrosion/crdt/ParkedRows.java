@@ -1,11 +1,10 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -49,11 +48,9 @@ public final class ParkedRows {
     /** Reads the changes that a table holds, without the parked ones. */
     public void forEachChange(String table, Visitor visitor) throws SQLException {
         TableChanges changes = new TableChanges(statements, catalog.get(table));
-        try (ResultSet versions = statements
-                .get("SELECT actor, version FROM " + changes.clock().rows()
-                        + " WHERE actor IS NOT NULL UNION SELECT actor, version FROM "
-                        + changes.clock().cells() + " ORDER BY 1, 2")
-                .executeQuery()) {
+        try (ResultSet versions = statements.query("SELECT actor, version FROM "
+                + changes.clock().rows() + " WHERE actor IS NOT NULL UNION SELECT actor, version FROM "
+                + changes.clock().cells() + " ORDER BY 1, 2")) {
             while (versions.next()) {
                 long actor = versions.getLong(1);
                 try (VersionCursor cursor =
@@ -84,9 +81,7 @@ public final class ParkedRows {
 
     /** Merges the parked changes for which the table has columns now. */
     void restore(ReplicatedTable table) throws SQLException {
-        PreparedStatement forget = statements.get("DELETE FROM " + UNFIT + " WHERE tbl = ?");
-        forget.setString(1, table.name());
-        forget.executeUpdate();
+        statements.update("DELETE FROM " + UNFIT + " WHERE tbl = ?", table.name());
         for (List<Change> row = DeferredChanges.next(statements, table.name(), new byte[0]);
                 !row.isEmpty();
                 row = DeferredChanges.next(statements, table.name(), row.get(0).pk())) {
@@ -142,31 +137,26 @@ public final class ParkedRows {
 
     /** Parks a change that its table cannot hold. Returns whether it won over what was parked. */
     static boolean parkUnfit(PreparedStatements statements, Actors actors, Change change) throws SQLException {
-        PreparedStatement note = statements.get("INSERT OR IGNORE INTO " + UNFIT + " VALUES (?, ?)");
-        note.setString(1, change.table());
-        note.setBytes(2, change.pk());
-        note.executeUpdate();
+        statements.update("INSERT OR IGNORE INTO " + UNFIT + " VALUES (?, ?)", change.table(), change.pk());
         return DeferredChanges.keep(statements, actors, change);
     }
 
     /** Returns a line for each table that does not show all of its rows; on any connection. */
     public static List<String> warnings(Connection connection) throws SQLException {
         List<String> lines = new ArrayList<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT name, (SELECT count(*) FROM (SELECT 1 FROM " + UNFIT
-                        + " u WHERE u.tbl = t.name AND EXISTS (SELECT 1 FROM " + DeferredChanges.TABLE
-                        + " p WHERE p.tbl = u.tbl AND p.pk = u.pk AND p.cl % 2 = 1) LIMIT " + MAX_COUNTED
-                        + ")) FROM __corrosion_table t ORDER BY name")) {
-            while (row.next()) {
-                long rows = row.getLong(2);
-                if (rows > 0) {
-                    lines.add("rows that do not fit the key or constraints of the table " + row.getString(1)
-                            + " on this node: " + rows + (rows == MAX_COUNTED ? " or more" : "")
-                            + ". Their changes are kept and passed on, but queries do not see them: declare the table as"
-                            + " their writer does, or delete them there");
-                }
+        String select = "SELECT name, (SELECT count(*) FROM (SELECT 1 FROM " + UNFIT
+                + " u WHERE u.tbl = t.name AND EXISTS (SELECT 1 FROM " + DeferredChanges.TABLE
+                + " p WHERE p.tbl = u.tbl AND p.pk = u.pk AND p.cl % 2 = 1) LIMIT " + MAX_COUNTED
+                + ")) FROM __corrosion_table t ORDER BY name";
+        PlainSql.forEach(connection, select, row -> {
+            long rows = row.getLong(2);
+            if (rows > 0) {
+                lines.add("rows that do not fit the key or constraints of the table " + row.getString(1)
+                        + " on this node: " + rows + (rows == MAX_COUNTED ? " or more" : "")
+                        + ". Their changes are kept and passed on, but queries do not see them: declare the table as"
+                        + " their writer does, or delete them there");
             }
-        }
+        });
         return lines;
     }
 }

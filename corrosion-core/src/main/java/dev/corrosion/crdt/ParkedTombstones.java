@@ -64,11 +64,7 @@ final class ParkedTombstones {
                 "DELETE FROM " + DeferredChanges.TABLE + row + " AND cl <= ?3",
                 "DELETE FROM " + ParkedRows.UNFIT + row + " AND NOT EXISTS (SELECT 1 FROM " + DeferredChanges.TABLE
                         + row + " AND cl > ?3)")) {
-            PreparedStatement delete = statements.get(sql);
-            delete.setString(1, table);
-            delete.setBytes(2, pk);
-            delete.setLong(3, cl);
-            delete.executeUpdate();
+            statements.update(sql, table, pk, cl);
         }
     }
 

@@ -69,8 +69,7 @@ public final class Recorder {
             touched.add(Objects.requireNonNull(catalog.writable(writer.statements(), table))
                     .changes());
         }
-        try (VersionCursor cursor =
-                new VersionCursor(touched, own.id(), own.number(), transaction.version(), 0)) {
+        try (VersionCursor cursor = new VersionCursor(touched, own.id(), own.number(), transaction.version(), 0)) {
             ChangePage page = ChangeReader.page(cursor, maxBytes, true);
             if (page.changes().isEmpty()) {
                 own.noteVersion();

@@ -88,12 +88,7 @@ public final class Replica implements ConnectionSetup {
     /** Returns the tombstones of this database, for the writer thread inside a transaction. */
     public Tombstones tombstones(Connection connection) {
         return new Tombstones(
-                connection,
-                writer.statements(connection),
-                catalog,
-                writer.actors(),
-                own.number(),
-                own::noteVersion);
+                connection, writer.statements(connection), catalog, writer.actors(), own.number(), own::noteVersion);
     }
 
     /** Returns the prepared statements of the writer connection, for the writer thread. */

@@ -4,6 +4,7 @@ import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.TableReader.Column;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -72,11 +73,6 @@ final class ReplicatedTables {
         return made;
     }
 
-    /** Returns a replicated table as the running transaction sees it. */
-    ReplicatedTable get(String table) {
-        return require(table);
-    }
-
     /** Returns the table with this number as the running transaction sees it. */
     ReplicatedTable get(long id) {
         return current.values().stream()
@@ -115,24 +111,17 @@ final class ReplicatedTables {
         List<ReplicatedTable> tables = new ArrayList<>();
         Map<String, List<Column>> columns = TableReader.columnsByTable(connection, null);
         Map<String, TableOptions> options = TableOptions.read(connection);
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SELECT t.id, t.name, s.name FROM __corrosion_table t"
-                        + " LEFT JOIN sqlite_schema s ON s.type = 'table' AND s.name = t.name ORDER BY t.id")) {
-            while (rows.next()) {
-                if (rows.getString(3) == null) {
-                    log.warn(
-                            "The replicated table {} does not exist any more; its changes cannot be merged",
-                            rows.getString(2));
-                } else {
-                    tables.add(TableReader.read(
-                            connection,
-                            rows.getLong(1),
-                            rows.getString(2),
-                            columns.getOrDefault(rows.getString(2), List.of()),
-                            options));
-                }
+        String select = "SELECT t.id, t.name, s.name FROM __corrosion_table t"
+                + " LEFT JOIN sqlite_schema s ON s.type = 'table' AND s.name = t.name ORDER BY t.id";
+        PlainSql.forEach(connection, select, row -> {
+            String name = row.getString(2);
+            if (row.getString(3) == null) {
+                log.warn("The replicated table {} does not exist any more; its changes cannot be merged", name);
+            } else {
+                tables.add(TableReader.read(
+                        connection, row.getLong(1), name, columns.getOrDefault(name, List.of()), options));
             }
-        }
+        });
         writeTriggers(connection, tables);
         change(byName(tables));
         commit();
@@ -143,16 +132,12 @@ final class ReplicatedTables {
         if (current.containsKey(table)) {
             return null;
         }
-        try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO __corrosion_table (name, id)"
-                        + " VALUES (?, 1 + max(?, (SELECT coalesce(max(id), 0) FROM __corrosion_table))) ON CONFLICT DO NOTHING")) {
-            insert.setString(1, table);
-            insert.setLong(2, lastRemoved(connection));
-            if (insert.executeUpdate() == 0) {
-                throw new UnfitRowsException("the table " + table + " was replicated and has been dropped by another"
-                        + " program, while other nodes still have its rows. Restore the file from a backup, or start"
-                        + " with a new one, which the other nodes will fill");
-            }
+        String insert = "INSERT INTO __corrosion_table (name, id)"
+                + " VALUES (?, 1 + max(?, (SELECT coalesce(max(id), 0) FROM __corrosion_table))) ON CONFLICT DO NOTHING";
+        if (PlainSql.update(connection, insert, table, lastRemoved(connection)) == 0) {
+            throw new UnfitRowsException("the table " + table + " was replicated and has been dropped by another"
+                    + " program, while other nodes still have its rows. Restore the file from a backup, or start"
+                    + " with a new one, which the other nodes will fill");
         }
         ReplicatedTable added = put(connection, table);
         new ClockTables(added).create(connection, TableReader.keyAffinities(connection, added));
@@ -177,14 +162,14 @@ final class ReplicatedTables {
 
     /** Reads the columns of a table again and updates its triggers. */
     void refresh(Connection connection, String table) throws SQLException {
-        require(table);
+        get(table);
         ReplicatedTable read = put(connection, table);
         writeTriggers(connection, read, presentTriggers(connection, read));
     }
 
     /** Removes a table. */
     void remove(Connection connection, String table) throws SQLException {
-        ReplicatedTable gone = require(table);
+        ReplicatedTable gone = get(table);
         try (Statement statement = connection.createStatement()) {
             for (String trigger : presentTriggers(connection, gone).keySet()) {
                 statement.execute("DROP TRIGGER " + quote(trigger));
@@ -203,7 +188,8 @@ final class ReplicatedTables {
         return Objects.requireNonNullElse(InternalTables.meta(connection, LAST_REMOVED), 0L);
     }
 
-    private ReplicatedTable require(String table) {
+    /** Returns a replicated table as the running transaction sees it. */
+    ReplicatedTable get(String table) {
         ReplicatedTable known = current.get(table);
         if (known == null) {
             throw new CorrosionException("the table " + table + " is not replicated");
@@ -212,7 +198,8 @@ final class ReplicatedTables {
     }
 
     private ReplicatedTable put(Connection connection, String table) throws SQLException {
-        ReplicatedTable read = TableReader.read(connection, id(connection, table), table);
+        long id = PlainSql.number(connection, "SELECT id FROM __corrosion_table WHERE name = ?", table);
+        ReplicatedTable read = TableReader.read(connection, id, table);
         Map<String, ReplicatedTable> changed = new LinkedHashMap<>(current);
         changed.put(table, read);
         change(changed);
@@ -223,17 +210,6 @@ final class ReplicatedTables {
         current = changed;
         writable.clear();
         roles = null;
-    }
-
-    private static long id(Connection connection, String table) throws SQLException {
-        try (PreparedStatement select =
-                connection.prepareStatement("SELECT id FROM __corrosion_table WHERE name = ?")) {
-            select.setString(1, table);
-            try (ResultSet row = select.executeQuery()) {
-                row.next();
-                return row.getLong(1);
-            }
-        }
     }
 
     private void writeTriggers(Connection connection, List<ReplicatedTable> tables) throws SQLException {

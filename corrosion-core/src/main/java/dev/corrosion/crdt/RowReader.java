@@ -2,6 +2,7 @@ package dev.corrosion.crdt;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.Horizon;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import java.nio.charset.StandardCharsets;
@@ -256,13 +257,9 @@ public final class RowReader {
     private ActorId actor(long number) throws SQLException {
         ActorId known = actors.get(number);
         if (known == null) {
-            try (PreparedStatement select =
-                    connection.prepareStatement("SELECT actor FROM __corrosion_actor WHERE id = ?")) {
-                select.setLong(1, number);
-                try (ResultSet row = select.executeQuery()) {
-                    known = row.next() ? ActorId.of(row.getBytes(1)) : NOBODY;
-                }
-            }
+            String select = "SELECT actor FROM __corrosion_actor WHERE id = ?";
+            List<byte[]> found = PlainSql.list(connection, select, row -> row.getBytes(1), number);
+            known = found.isEmpty() ? NOBODY : ActorId.of(found.get(0));
             actors.put(number, known);
         }
         return known;

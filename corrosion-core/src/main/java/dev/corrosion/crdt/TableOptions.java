@@ -1,9 +1,8 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
@@ -55,16 +54,13 @@ public record TableOptions(
     /** Returns the options of the tables that have some. */
     static Map<String, TableOptions> read(Connection connection) throws SQLException {
         Map<String, TableOptions> all = new HashMap<>();
-        try (PreparedStatement select = connection.prepareStatement(
-                        "SELECT name, value FROM __corrosion_meta WHERE name GLOB '" + PREFIX + "*'");
-                ResultSet rows = select.executeQuery()) {
-            while (rows.next()) {
-                String value = rows.getString(2);
-                all.put(
-                        rows.getString(1).substring(PREFIX.length()),
-                        new TableOptions(value.startsWith("t"), value.length() > 1 ? value.substring(1) : null));
-            }
-        }
+        String select = "SELECT name, value FROM __corrosion_meta WHERE name GLOB '" + PREFIX + "*'";
+        PlainSql.forEach(connection, select, rows -> {
+            String value = rows.getString(2);
+            all.put(
+                    rows.getString(1).substring(PREFIX.length()),
+                    new TableOptions(value.startsWith("t"), value.length() > 1 ? value.substring(1) : null));
+        });
         return all;
     }
 
@@ -80,16 +76,11 @@ public record TableOptions(
         changed.removeIf(table -> before.getOrDefault(table, NONE).equals(declared.getOrDefault(table, NONE)));
         for (String table : changed) {
             TableOptions options = declared.getOrDefault(table, NONE);
-            boolean none = options.equals(NONE);
-            try (PreparedStatement write = connection.prepareStatement(
-                    none
-                            ? "DELETE FROM __corrosion_meta WHERE name = ?"
-                            : "INSERT OR REPLACE INTO __corrosion_meta VALUES (?, ?)")) {
-                write.setString(1, PREFIX + table);
-                if (!none) {
-                    write.setString(2, options.encode());
-                }
-                write.executeUpdate();
+            if (options.equals(NONE)) {
+                PlainSql.update(connection, "DELETE FROM __corrosion_meta WHERE name = ?", PREFIX + table);
+            } else {
+                String put = "INSERT OR REPLACE INTO __corrosion_meta VALUES (?, ?)";
+                PlainSql.update(connection, put, PREFIX + table, options.encode());
             }
         }
         return changed;

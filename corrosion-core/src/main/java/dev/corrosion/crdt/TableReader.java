@@ -2,6 +2,7 @@ package dev.corrosion.crdt;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.sql.Affinity;
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -155,29 +156,16 @@ final class TableReader {
             Integer id = known.remove(column);
             if (id == null) {
                 id = next++;
-                number(
-                        connection,
-                        "INSERT INTO __corrosion_column (name, tbl, id) VALUES (?, ?, ?)",
-                        column,
-                        table,
-                        id);
+                String insert = "INSERT INTO __corrosion_column (name, tbl, id) VALUES (?, ?, ?)";
+                PlainSql.update(connection, insert, column, table, id);
             }
             ids.add(id);
         }
         for (int gone : known.values()) {
             // The number stays reserved, because records may use it.
-            number(connection, "UPDATE __corrosion_column SET name = ? WHERE tbl = ? AND id = ?", null, table, gone);
+            PlainSql.update(
+                    connection, "UPDATE __corrosion_column SET name = NULL WHERE tbl = ? AND id = ?", table, gone);
         }
         return ids;
-    }
-
-    private static void number(Connection connection, String sql, @Nullable String name, long table, int id)
-            throws SQLException {
-        try (PreparedStatement write = connection.prepareStatement(sql)) {
-            write.setString(1, name);
-            write.setLong(2, table);
-            write.setInt(3, id);
-            write.executeUpdate();
-        }
     }
 }

@@ -2,8 +2,6 @@ package dev.corrosion.crdt;
 
 import dev.corrosion.WriteException;
 import dev.corrosion.store.PreparedStatements;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,13 +29,7 @@ public final class TableRoles {
     }
 
     private Set<String> names(String sql) throws SQLException {
-        Set<String> names = new TreeSet<>();
-        try (ResultSet rows = statements.get(sql).executeQuery()) {
-            while (rows.next()) {
-                names.add(rows.getString(1));
-            }
-        }
-        return names;
+        return new TreeSet<>(statements.list(sql, row -> row.getString(1)));
     }
 
     /** Refuses writes to kept tables: they lack the constraints and triggers of their owner, which might refuse the rows. */
@@ -62,14 +54,10 @@ public final class TableRoles {
         if (tables.equals(contested)) {
             return;
         }
-        statements
-                .get("DELETE FROM __corrosion_meta WHERE name GLOB '" + CONTESTED + "*'")
-                .executeUpdate();
+        statements.update("DELETE FROM __corrosion_meta WHERE name GLOB '" + CONTESTED + "*'");
         contested = new TreeSet<>(tables);
         for (String table : contested) {
-            PreparedStatement insert = statements.get("INSERT INTO __corrosion_meta VALUES (?, 0)");
-            insert.setString(1, CONTESTED + table);
-            insert.executeUpdate();
+            statements.update("INSERT INTO __corrosion_meta VALUES (?, 0)", CONTESTED + table);
         }
     }
 }

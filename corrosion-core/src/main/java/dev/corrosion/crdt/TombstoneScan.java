@@ -4,7 +4,6 @@ import dev.corrosion.ActorId;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -64,16 +63,12 @@ final class TombstoneScan {
         }
         List<Found> found = covered(covered, range);
         // Through the index of changes, so that no key has to leave SQLite.
-        PreparedStatement delete = statements.get("DELETE FROM " + range.rows() + " INDEXED BY " + range.rows()
-                + "_version WHERE actor = ? AND version = ? AND seq = ? AND cl <= ? AND " + ClockTables.IS_TOMBSTONE);
+        String delete = "DELETE FROM " + range.rows() + " INDEXED BY " + range.rows()
+                + "_version WHERE actor = ? AND version = ? AND seq = ? AND cl <= ? AND " + ClockTables.IS_TOMBSTONE;
         long floor = floor(covered, range.table());
         int dropped = 0;
         for (Found tombstone : found) {
-            delete.setLong(1, tombstone.actor());
-            delete.setLong(2, tombstone.version());
-            delete.setLong(3, tombstone.seq());
-            delete.setLong(4, floor);
-            dropped += delete.executeUpdate();
+            dropped += statements.update(delete, tombstone.actor(), tombstone.version(), tombstone.seq(), floor);
         }
         return new TombstoneBatch<>(dropped, range.next());
     }
@@ -87,29 +82,24 @@ final class TombstoneScan {
         ClockTables clock = new ClockTables(table);
         String own = " FROM " + clock.rows() + " INDEXED BY " + clock.rows()
                 + "_version WHERE actor = ? AND version <= ?" + " AND " + ClockTables.IS_TOMBSTONE;
-        boolean parked = hasParked(table);
+        boolean parked = DeferredChanges.exist(statements, table.name());
         for (Map.Entry<Long, Long> actor : upTo.entrySet()) {
             if (parked) {
-                PreparedStatement select = statements.get("SELECT cl, " + clock.keys() + own);
-                select.setLong(1, actor.getKey());
-                select.setLong(2, actor.getValue());
-                try (ResultSet row = select.executeQuery()) {
+                String select = "SELECT cl, " + clock.keys() + own;
+                try (ResultSet row = statements.query(select, actor.getKey(), actor.getValue())) {
                     while (row.next()) {
                         dropParked(table, key(row, 2, table.key().size()), row.getLong(1));
                     }
                 }
             }
-            PreparedStatement delete = statements.get("DELETE" + own);
-            delete.setLong(1, actor.getKey());
-            delete.setLong(2, actor.getValue());
-            delete.executeUpdate();
+            statements.update("DELETE" + own, actor.getKey(), actor.getValue());
         }
     }
 
     private List<Found> covered(Horizon horizon, ClockRange range) throws SQLException {
         ReplicatedTable table = range.table();
         long floor = floor(horizon, table);
-        boolean parked = hasParked(table);
+        boolean parked = DeferredChanges.exist(statements, table.name());
         List<Found> found = new ArrayList<>();
         try (ResultSet row = range.tombstones(
                 statements, "actor, version, cl, seq" + (parked ? ", " + new ClockTables(table).keys() : ""))) {
@@ -140,14 +130,6 @@ final class TombstoneScan {
                 .min(Comparator.comparingLong(ReplicatedTable::id))
                 .orElse(null);
         return table == null ? null : ClockRange.of(statements, table, from, records);
-    }
-
-    private boolean hasParked(ReplicatedTable table) throws SQLException {
-        PreparedStatement select = statements.get("SELECT 1 FROM " + DeferredChanges.TABLE + " WHERE tbl = ? LIMIT 1");
-        select.setString(1, table.name());
-        try (ResultSet row = select.executeQuery()) {
-            return row.next();
-        }
     }
 
     /** Deletes stored cells of unknown columns of a deleted row: without its tombstone they would bring it back. */

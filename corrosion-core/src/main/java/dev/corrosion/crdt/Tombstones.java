@@ -4,13 +4,11 @@ import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ExpiredEntries;
 import dev.corrosion.ledger.Heads;
 import dev.corrosion.ledger.Horizon;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,19 +74,11 @@ public final class Tombstones {
 
     /** Creates missing tables. */
     static void prepare(Connection connection) throws SQLException {
-        List<Long> tables = new ArrayList<>();
-        try (Statement statement = connection.createStatement()) {
-            for (String table : TABLES) {
-                statement.execute("CREATE TABLE IF NOT EXISTS " + table + " WITHOUT ROWID");
-            }
-            try (ResultSet rows = statement.executeQuery("SELECT id FROM __corrosion_table")) {
-                while (rows.next()) {
-                    tables.add(rows.getLong(1));
-                }
-            }
-            for (long table : tables) {
-                ClockTables.dropTombstoneIndex(statement, table);
-            }
+        for (String table : TABLES) {
+            PlainSql.execute(connection, "CREATE TABLE IF NOT EXISTS " + table + " WITHOUT ROWID");
+        }
+        for (long table : PlainSql.list(connection, "SELECT id FROM __corrosion_table", row -> row.getLong(1))) {
+            ClockTables.dropTombstoneIndex(connection, table);
         }
     }
 
@@ -97,13 +87,8 @@ public final class Tombstones {
      * tombstone.
      */
     static long birth(Connection connection, String table) throws SQLException {
-        try (PreparedStatement select =
-                connection.prepareStatement("SELECT cl FROM __corrosion_floor WHERE name = ?")) {
-            select.setString(1, table);
-            try (ResultSet row = select.executeQuery()) {
-                return row.next() ? above(row.getLong(1)) : 1;
-            }
-        }
+        Long floor = PlainSql.numberOrNull(connection, "SELECT cl FROM __corrosion_floor WHERE name = ?", table);
+        return floor == null ? 1 : above(floor);
     }
 
     private static long above(long floor) {
@@ -113,8 +98,7 @@ public final class Tombstones {
     /** Returns the horizon of collected tombstones. */
     public Horizon horizon() throws SQLException {
         Map<String, Long> floors = new HashMap<>();
-        try (ResultSet rows =
-                statements.get("SELECT name, cl FROM __corrosion_floor").executeQuery()) {
+        try (ResultSet rows = statements.query("SELECT name, cl FROM __corrosion_floor")) {
             while (rows.next()) {
                 floors.put(rows.getString(1), rows.getLong(2));
             }
@@ -124,8 +108,7 @@ public final class Tombstones {
 
     private Map<ActorId, Long> versions(String table) throws SQLException {
         Map<ActorId, Long> versions = new HashMap<>();
-        try (ResultSet rows =
-                statements.get("SELECT actor, version FROM " + table).executeQuery()) {
+        try (ResultSet rows = statements.query("SELECT actor, version FROM " + table)) {
             while (rows.next()) {
                 versions.put(ActorId.of(rows.getBytes(1)), rows.getLong(2));
             }
@@ -142,9 +125,12 @@ public final class Tombstones {
     /** Stores the epoch, so that it survives a restart. */
     public void keep(Epoch epoch) throws SQLException {
         InternalTables.putMeta(connection, EPOCH_START, epoch.startedAt());
-        statements.get("DELETE FROM __corrosion_epoch").executeUpdate();
+        statements.update("DELETE FROM __corrosion_epoch");
         for (Map.Entry<ActorId, Long> entry : epoch.passed().entrySet()) {
-            put("INSERT INTO __corrosion_epoch VALUES (?, ?)", entry.getKey().bytes(), entry.getValue());
+            statements.update(
+                    "INSERT INTO __corrosion_epoch VALUES (?, ?)",
+                    entry.getKey().bytes(),
+                    entry.getValue());
         }
     }
 
@@ -156,13 +142,6 @@ public final class Tombstones {
     /** Records that a peer was allowed to fetch versions from this database. */
     public void served() throws SQLException {
         InternalTables.putMeta(connection, SERVED, 1);
-    }
-
-    private void put(String sql, Object key, long value) throws SQLException {
-        PreparedStatement put = statements.get(sql);
-        put.setObject(1, key);
-        put.setLong(2, value);
-        put.executeUpdate();
     }
 
     /**
@@ -188,8 +167,8 @@ public final class Tombstones {
         if (expired.isEmpty()) {
             store(after, before);
         } else {
-            statements.get("DELETE FROM __corrosion_horizon").executeUpdate();
-            statements.get("DELETE FROM __corrosion_floor").executeUpdate();
+            statements.update("DELETE FROM __corrosion_horizon");
+            statements.update("DELETE FROM __corrosion_floor");
             store(after, Horizon.NONE);
         }
         for (ReplicatedTable table : List.copyOf(catalog.current())) {
@@ -205,7 +184,7 @@ public final class Tombstones {
     private void store(Horizon horizon, Horizon stored) throws SQLException {
         for (Map.Entry<ActorId, Long> entry : horizon.versions().entrySet()) {
             if (!entry.getValue().equals(stored.versions().get(entry.getKey()))) {
-                put(
+                statements.update(
                         "INSERT OR REPLACE INTO __corrosion_horizon VALUES (?, ?)",
                         entry.getKey().bytes(),
                         entry.getValue());
@@ -213,7 +192,8 @@ public final class Tombstones {
         }
         for (Map.Entry<String, Long> entry : horizon.floors().entrySet()) {
             if (!entry.getValue().equals(stored.floors().get(entry.getKey()))) {
-                put("INSERT OR REPLACE INTO __corrosion_floor VALUES (?, ?)", entry.getKey(), entry.getValue());
+                statements.update(
+                        "INSERT OR REPLACE INTO __corrosion_floor VALUES (?, ?)", entry.getKey(), entry.getValue());
             }
         }
     }
@@ -236,9 +216,7 @@ public final class Tombstones {
 
     /** Removes a forgotten actor from the epoch. */
     public void forget(ActorId actor) throws SQLException {
-        PreparedStatement delete = statements.get("DELETE FROM __corrosion_epoch WHERE actor = ?");
-        delete.setBytes(1, actor.bytes());
-        delete.executeUpdate();
+        statements.update("DELETE FROM __corrosion_epoch WHERE actor = ?", actor.bytes());
     }
 
     /**
@@ -283,19 +261,13 @@ public final class Tombstones {
             String time =
                     "(SELECT coalesce(max(cv), 1) FROM (SELECT r.cv AS cv UNION ALL SELECT c.cv FROM " + clock.cells()
                             + " c WHERE " + clock.sameKeys("c.", "r.") + ") WHERE cv >= " + Stamp.MIN_TIME + ")";
-            statements
-                    .get("UPDATE " + clock.rows() + " AS r SET cv = " + time + below)
-                    .executeUpdate();
-            statements
-                    .get("DELETE FROM " + clock.cells() + " WHERE (" + clock.keys() + ") IN (SELECT " + clock.keys()
-                            + " FROM " + clock.rows() + below + ")")
-                    .executeUpdate();
-            statements
-                    .get("UPDATE " + clock.rows() + " SET cl = " + birth + ", n = " + cells + ", cv = "
-                            + (cells == 0 ? "NULL" : "cv") + ", actor = " + self + ", version = " + Triggers.VERSION
-                            + "(), seq = " + Triggers.SEQ + "(" + table.id() + ", " + (Math.max(cells, 1) + ahead)
-                            + ") + " + ahead + ", ts = " + Triggers.TS + "()" + below)
-                    .executeUpdate();
+            statements.update("UPDATE " + clock.rows() + " AS r SET cv = " + time + below);
+            statements.update("DELETE FROM " + clock.cells() + " WHERE (" + clock.keys() + ") IN (SELECT "
+                    + clock.keys() + " FROM " + clock.rows() + below + ")");
+            statements.update("UPDATE " + clock.rows() + " SET cl = " + birth + ", n = " + cells + ", cv = "
+                    + (cells == 0 ? "NULL" : "cv") + ", actor = " + self + ", version = " + Triggers.VERSION
+                    + "(), seq = " + Triggers.SEQ + "(" + table.id() + ", " + (Math.max(cells, 1) + ahead)
+                    + ") + " + ahead + ", ts = " + Triggers.TS + "()" + below);
         }
     }
 }

@@ -73,13 +73,8 @@ final class UnknownTableRecords {
     /** Returns whether the version has no such records. */
     boolean isNothingOf(long actor, long version) throws SQLException {
         for (String probe : probes) {
-            PreparedStatement select = statements.get(probe);
-            select.setLong(1, actor);
-            select.setLong(2, version);
-            try (ResultSet row = select.executeQuery()) {
-                if (row.next()) {
-                    return false;
-                }
+            if (statements.exists(probe, actor, version)) {
+                return false;
             }
         }
         return true;

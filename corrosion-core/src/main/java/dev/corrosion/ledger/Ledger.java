@@ -4,8 +4,6 @@ import dev.corrosion.ActorId;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -97,31 +95,24 @@ public final class Ledger {
     /** Loads the ledger from the tables. */
     public static Ledger load(Connection connection, ActorId self, long ownVersion) throws SQLException {
         Ledger ledger = new Ledger(self);
-        try (Statement statement = connection.createStatement()) {
-            Map<ActorId, List<VersionRange>> gaps = new HashMap<>();
-            Map<ActorId, Long> complete = new HashMap<>();
-            try (ResultSet rows = statement.executeQuery("SELECT actor, first, last FROM __corrosion_gaps")) {
-                while (rows.next()) {
-                    gaps.computeIfAbsent(ActorId.of(rows.getBytes(1)), id -> new ArrayList<>())
-                            .add(new VersionRange(rows.getLong(2), rows.getLong(3)));
-                }
+        Map<ActorId, List<VersionRange>> gaps = new HashMap<>();
+        Map<ActorId, Long> complete = new HashMap<>();
+        PlainSql.forEach(connection, "SELECT actor, first, last FROM __corrosion_gaps", row -> {
+            VersionRange gap = new VersionRange(row.getLong(2), row.getLong(3));
+            gaps.computeIfAbsent(ActorId.of(row.getBytes(1)), id -> new ArrayList<>())
+                    .add(gap);
+        });
+        // Other nodes cannot know an actor that has written nothing.
+        PlainSql.forEach(connection, "SELECT actor, head FROM __corrosion_heads WHERE head <> 0", row -> {
+            ActorId actor = ActorId.of(row.getBytes(1));
+            RangeSet missing = RangeSet.of(gaps.getOrDefault(actor, List.of()));
+            if (missing.isEmpty()) {
+                complete.put(actor, row.getLong(2));
+            } else {
+                ledger.lively.put(actor, new ActorVersions(row.getLong(2), missing));
             }
-            try (ResultSet rows = statement.executeQuery("SELECT actor, head FROM __corrosion_heads")) {
-                while (rows.next()) {
-                    ActorId actor = ActorId.of(rows.getBytes(1));
-                    RangeSet missing = RangeSet.of(gaps.getOrDefault(actor, List.of()));
-                    if (rows.getLong(2) == 0) {
-                        continue; // other nodes cannot know an actor that has written nothing
-                    }
-                    if (missing.isEmpty()) {
-                        complete.put(actor, rows.getLong(2));
-                    } else {
-                        ledger.lively.put(actor, new ActorVersions(rows.getLong(2), missing));
-                    }
-                }
-            }
-            ledger.settled = Heads.copyOf(complete);
-        }
+        });
+        ledger.settled = Heads.copyOf(complete);
         ledger.sumUpAll();
         ledger.ownCommitted(ownVersion);
         return ledger;
@@ -319,36 +310,22 @@ public final class Ledger {
         }
 
         private void store(Connection connection, ActorId actor, ActorVersions versions) throws SQLException {
-            PreparedStatement head = statements(connection)
-                    .get("INSERT INTO __corrosion_heads VALUES (?, ?)"
-                            + " ON CONFLICT DO UPDATE SET head = excluded.head");
-            head.setBytes(1, actor.bytes());
-            head.setLong(2, versions.head());
-            head.executeUpdate();
+            PreparedStatements prepared = statements(connection);
+            String head = "INSERT INTO __corrosion_heads VALUES (?, ?) ON CONFLICT DO UPDATE SET head = excluded.head";
+            prepared.update(head, actor.bytes(), versions.head());
             Set<VersionRange> before =
                     new HashSet<>(Ledger.this.of(actor).gaps().ranges());
             Set<VersionRange> after = new HashSet<>(versions.gaps().ranges());
-            if (before.equals(after)) {
-                return;
-            }
-            try (PreparedStatement delete =
-                            connection.prepareStatement("DELETE FROM __corrosion_gaps WHERE actor = ? AND first = ?");
-                    PreparedStatement insert =
-                            connection.prepareStatement("INSERT INTO __corrosion_gaps VALUES (?, ?, ?)")) {
-                for (VersionRange gone : before) {
-                    if (!after.contains(gone)) {
-                        delete.setBytes(1, actor.bytes());
-                        delete.setLong(2, gone.first());
-                        delete.executeUpdate();
-                    }
+            for (VersionRange gone : before) {
+                if (!after.contains(gone)) {
+                    prepared.update(
+                            "DELETE FROM __corrosion_gaps WHERE actor = ? AND first = ?", actor.bytes(), gone.first());
                 }
-                for (VersionRange gap : after) {
-                    if (!before.contains(gap)) {
-                        insert.setBytes(1, actor.bytes());
-                        insert.setLong(2, gap.first());
-                        insert.setLong(3, gap.last());
-                        insert.executeUpdate();
-                    }
+            }
+            for (VersionRange gap : after) {
+                if (!before.contains(gap)) {
+                    prepared.update(
+                            "INSERT INTO __corrosion_gaps VALUES (?, ?, ?)", actor.bytes(), gap.first(), gap.last());
                 }
             }
         }

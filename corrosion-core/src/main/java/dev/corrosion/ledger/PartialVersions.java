@@ -55,10 +55,7 @@ public final class PartialVersions {
 
     /** Returns whether any parts are stored. */
     public static boolean exist(PreparedStatements statements) throws SQLException {
-        try (ResultSet row =
-                statements.get("SELECT 1 FROM __corrosion_partial LIMIT 1").executeQuery()) {
-            return row.next();
-        }
+        return statements.exists("SELECT 1 FROM __corrosion_partial LIMIT 1");
     }
 
     public static boolean isWhole(Connection connection, ActorId actor, long version) throws SQLException {

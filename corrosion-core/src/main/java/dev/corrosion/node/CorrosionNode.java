@@ -123,7 +123,8 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
         try {
             StartupState state = Futures.join(database.writeInternal(
                     connection -> StartupState.load(connection, replica, options, host.clock(), seeds.listsHolders())));
-            Transport transport = host.openTransport(options, binding, replica.own().id());
+            Transport transport =
+                    host.openTransport(options, binding, replica.own().id());
             try {
                 EventLoop loop = host.newLoop();
                 NodeCounters counters = new NodeCounters(loop::now);

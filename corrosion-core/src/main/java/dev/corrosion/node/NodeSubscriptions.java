@@ -49,7 +49,11 @@ final class NodeSubscriptions {
                 context.loop()::schedule,
                 host::pause,
                 () -> new UUID(random.nextLong(), random.nextLong()),
-                new JournalSettings(journal(database.file()), host::openJournal, replica.own().id(), host.clock()),
+                new JournalSettings(
+                        journal(database.file()),
+                        host::openJournal,
+                        replica.own().id(),
+                        host.clock()),
                 options.subscriptions(),
                 meter(context.counters().timings)));
     }

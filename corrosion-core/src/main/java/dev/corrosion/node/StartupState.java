@@ -67,7 +67,8 @@ record StartupState(Ledger ledger, List<MemberRecord> members, TombstoneCollecto
             MemberStore.remove(connection, previous.actorId());
             replica.own().forgetPrevious(connection);
         }
-        Ledger ledger = Ledger.load(connection, replica.own().id(), Math.max(version, replica.own().version()));
+        Ledger ledger = Ledger.load(
+                connection, replica.own().id(), Math.max(version, replica.own().version()));
         return new StartupState(
                 ledger,
                 MemberStore.load(connection),

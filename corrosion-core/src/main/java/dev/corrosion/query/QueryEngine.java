@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.SqlValues;
@@ -156,9 +157,7 @@ public final class QueryEngine {
             throws SQLException {
         // EXPLAIN uses the schema that the connection has read last. Only reading a table makes SQLite look for a newer
         // one.
-        try (PreparedStatement read = connection.prepareStatement("SELECT count(*) FROM sqlite_schema")) {
-            read.execute();
-        }
+        PlainSql.number(connection, "SELECT count(*) FROM sqlite_schema");
         Program program = new SqlCheck(connection, query.sql()).compile();
         ReferencedNames names = ReferencedNames.of(query.sql(), schema);
         Determinism determinism = new Determinism(query.sql(), program);

@@ -7,10 +7,7 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -103,28 +100,20 @@ public final class ClusterTables {
     public static ClusterTables read(Connection connection) throws SQLException {
         List<TableDeclaration> all = new ArrayList<>();
         Set<Long> own = new HashSet<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SELECT id, declaration, own FROM " + TABLE)) {
-            while (rows.next()) {
-                all.add(TableDeclaration.of(rows.getBytes(2)));
-                if (rows.getBoolean(3)) {
-                    own.add(rows.getLong(1));
-                }
+        PlainSql.forEach(connection, "SELECT id, declaration, own FROM " + TABLE, row -> {
+            all.add(TableDeclaration.of(row.getBytes(2)));
+            if (row.getBoolean(3)) {
+                own.add(row.getLong(1));
             }
-        }
+        });
         return new ClusterTables(all, own);
     }
 
     void write(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                PreparedStatement insert = connection.prepareStatement("INSERT INTO " + TABLE + " VALUES (?, ?, ?)")) {
-            statement.execute("DELETE FROM " + TABLE);
-            for (Map.Entry<Long, TableDeclaration> entry : declarations.entrySet()) {
-                insert.setLong(1, entry.getKey());
-                insert.setBytes(2, entry.getValue().bytes());
-                insert.setBoolean(3, own.contains(entry.getKey()));
-                insert.executeUpdate();
-            }
+        PlainSql.execute(connection, "DELETE FROM " + TABLE);
+        String insert = "INSERT INTO " + TABLE + " VALUES (?, ?, ?)";
+        for (Map.Entry<Long, TableDeclaration> entry : declarations.entrySet()) {
+            PlainSql.update(connection, insert, entry.getKey(), entry.getValue().bytes(), own.contains(entry.getKey()));
         }
     }
 

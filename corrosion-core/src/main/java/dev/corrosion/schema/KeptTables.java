@@ -7,10 +7,10 @@ import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.schema.PresentSchema.Item;
 import dev.corrosion.sql.InsertStatement;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -66,16 +66,14 @@ public final class KeptTables {
     /** Replaces the tables that the first release cannot merge into by parked changes, and returns their names. */
     public Set<String> park() throws SQLException {
         replication.begin(connection);
-        try (Statement statement = connection.createStatement()) {
-            for (String table : replicated) {
-                if (present.table(table).filter(Item::isKept).isPresent()
-                        || TableColumns.read(connection, table).columns().stream()
-                                .anyMatch(TableColumns.Column::isRequired)) {
-                    replication.parked().parkAll(table);
-                    replication.drop(connection, table);
-                    statement.execute("DROP TABLE " + quote(table));
-                    changed.add(table);
-                }
+        for (String table : replicated) {
+            if (present.table(table).filter(Item::isKept).isPresent()
+                    || TableColumns.read(connection, table).columns().stream()
+                            .anyMatch(TableColumns.Column::isRequired)) {
+                replication.parked().parkAll(table);
+                replication.drop(connection, table);
+                PlainSql.execute(connection, "DROP TABLE " + quote(table));
+                changed.add(table);
             }
         }
         replication.end(connection);
@@ -153,23 +151,22 @@ public final class KeptTables {
         }
         replication.begin(connection);
         changed.add(name);
-        try (Statement statement = connection.createStatement()) {
-            if (there == null) {
-                statement.execute(sql);
-                replication.adopt(connection, name);
-                replicated.add(name);
-                return;
+        if (there == null) {
+            PlainSql.execute(connection, sql);
+            replication.adopt(connection, name);
+            replicated.add(name);
+            return;
+        }
+        int columns = TableColumns.read(connection, there.name()).columns().size();
+        if (there.sql().equals(TableShapes.create(shape, columns))) {
+            for (TableShape.Column column :
+                    shape.columns().subList(columns, shape.columns().size())) {
+                PlainSql.execute(
+                        connection, "ALTER TABLE " + quote(name) + " ADD COLUMN " + TableShapes.definition(column));
             }
-            int columns = TableColumns.read(connection, there.name()).columns().size();
-            if (there.sql().equals(TableShapes.create(shape, columns))) {
-                for (TableShape.Column column :
-                        shape.columns().subList(columns, shape.columns().size())) {
-                    statement.execute("ALTER TABLE " + quote(name) + " ADD COLUMN " + TableShapes.definition(column));
-                }
-                replication.refresh(connection, name);
-            } else {
-                TableReplacement.run(connection, replication, there, name, sql, shape);
-            }
+            replication.refresh(connection, name);
+        } else {
+            TableReplacement.run(connection, replication, there, name, sql, shape);
         }
     }
 

@@ -12,8 +12,8 @@ import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.SchemaPlan.RebuildTable;
 import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.crdt.PackedKey;
-import dev.corrosion.crdt.SchemaChanges;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.SchemaChanges;
 import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.PlainSql;
@@ -21,7 +21,6 @@ import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -92,50 +91,39 @@ final class PlanRunner {
         if (failure instanceof SQLException e && e.getErrorCode() != SQLiteErrorCode.SQLITE_CONSTRAINT.code) {
             return false;
         }
-        try (Statement statement = connection.createStatement()) {
-            try {
-                statement.execute("BEGIN");
-                statement.execute("ROLLBACK");
-                return false; // ON CONFLICT ROLLBACK has ended the transaction, so further steps would be committed
-            } catch (SQLException stillOpen) {
-                statement.execute("DROP TABLE IF EXISTS " + quote(TableRebuild.NEW));
-                statement.execute("DROP TABLE IF EXISTS " + TableRebuild.WRITTEN);
-                return true;
-            }
+        try {
+            PlainSql.execute(connection, List.of("BEGIN", "ROLLBACK"));
+            return false; // ON CONFLICT ROLLBACK has ended the transaction, so further steps would be committed
+        } catch (SQLException stillOpen) {
+            PlainSql.execute(connection, "DROP TABLE IF EXISTS " + quote(TableRebuild.NEW));
+            PlainSql.execute(connection, "DROP TABLE IF EXISTS " + TableRebuild.WRITTEN);
+            return true;
         }
     }
 
     private void run(Step step, DeclaredSchema declared) throws SQLException {
         if (step instanceof CreateTable create) {
-            execute(step);
+            PlainSql.execute(connection, step.sql());
             replication.adopt(connection, create.table());
         } else if (step instanceof AdoptTable adopt) {
             replication.adopt(connection, adopt.table());
         } else if (step instanceof AddColumn add) {
-            execute(step);
+            PlainSql.execute(connection, step.sql());
             refresh(add.table());
         } else if (step instanceof DropColumn drop) {
             dropRecordingTriggers(drop.table());
-            execute(step);
+            PlainSql.execute(connection, step.sql());
             refresh(drop.table());
 
         } else if (step instanceof DropTable drop) {
             replication.drop(connection, drop.table());
-            execute(step);
+            PlainSql.execute(connection, step.sql());
         } else {
-            execute(step);
+            PlainSql.execute(connection, step.sql());
             if (step instanceof CreateObject create && create.kind() == Kind.TRIGGER) {
                 declared.other(Kind.TRIGGER, create.name())
                         .flatMap(trigger -> declared.table(trigger.target()))
                         .ifPresent(table -> outdated.add(table.name()));
-            }
-        }
-    }
-
-    private void execute(Step step) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            for (String sql : step.sql()) {
-                statement.execute(sql);
             }
         }
     }
@@ -165,7 +153,8 @@ final class PlanRunner {
                     TableShapes.of(table).orElse(null));
         } else {
             if (keeping == PlannedStep.Keeping.COLUMNS) {
-                replication.parked()
+                replication
+                        .parked()
                         .parkExcept(
                                 table.name(),
                                 table.columns().columns().stream()
@@ -179,24 +168,21 @@ final class PlanRunner {
 
     private void rebuild(RebuildTable rebuild) throws SQLException {
         boolean needsWritten = rebuild.sql().stream().anyMatch(sql -> sql.contains(TableRebuild.WRITTEN));
-        try (Statement statement = connection.createStatement()) {
-            if (needsWritten) {
-                noteWrittenCells(rebuild.table());
-            }
-            try {
-                execute(rebuild);
-            } finally {
-                statement.execute("PRAGMA legacy_alter_table = OFF");
-            }
-            if (needsWritten) {
-                statement.execute("DROP TABLE " + TableRebuild.WRITTEN);
-            }
+        if (needsWritten) {
+            noteWrittenCells(rebuild.table());
+        }
+        try {
+            PlainSql.execute(connection, rebuild.sql());
+        } finally {
+            PlainSql.execute(connection, "PRAGMA legacy_alter_table = OFF");
+        }
+        if (needsWritten) {
+            PlainSql.execute(connection, "DROP TABLE " + TableRebuild.WRITTEN);
         }
         refresh(rebuild.table());
     }
 
     private void noteWrittenCells(String table) throws SQLException {
-
         List<Column> key = TableColumns.read(connection, table).key();
         PlainSql.execute(connection, TableRebuild.createWritten(key));
         String insert = "INSERT INTO " + TableRebuild.WRITTEN + " VALUES (?" + ", ?".repeat(key.size()) + ")";
@@ -220,10 +206,8 @@ final class PlanRunner {
         String select = "SELECT name FROM sqlite_schema"
                 + " WHERE type = 'trigger' AND tbl_name = ? COLLATE NOCASE AND substr(name, 1, length(?2)) = ?2";
         List<String> names = PlainSql.list(connection, select, row -> row.getString(1), table, PresentSchema.INTERNAL);
-        try (Statement statement = connection.createStatement()) {
-            for (String name : names) {
-                statement.execute("DROP TRIGGER " + quote(name));
-            }
+        for (String name : names) {
+            PlainSql.execute(connection, "DROP TRIGGER " + quote(name));
         }
     }
 }

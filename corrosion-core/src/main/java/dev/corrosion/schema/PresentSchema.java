@@ -2,15 +2,12 @@ package dev.corrosion.schema;
 
 import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.crdt.TableRoles;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -57,19 +54,12 @@ record PresentSchema(List<Item> items) {
     }
 
     static PresentSchema read(Connection connection) throws SQLException {
-        List<Item> items = new ArrayList<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(
-                        "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE substr(lower(name), 1, "
-                                + INTERNAL.length() + ") <> '" + INTERNAL + "' AND sql IS NOT NULL ORDER BY rowid")) {
-            while (rows.next()) {
-                items.add(new Item(
-                        Objects.requireNonNull(rows.getString(1)),
-                        Objects.requireNonNull(rows.getString(2)),
-                        Objects.requireNonNull(rows.getString(3)),
-                        Objects.requireNonNull(rows.getString(4))));
-            }
-        }
+        String select = "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE substr(lower(name), 1, "
+                + INTERNAL.length() + ") <> '" + INTERNAL + "' AND sql IS NOT NULL ORDER BY rowid";
+        List<Item> items = PlainSql.list(
+                connection,
+                select,
+                row -> new Item(row.getString(1), row.getString(2), row.getString(3), row.getString(4)));
         return new PresentSchema(List.copyOf(items));
     }
 
@@ -77,12 +67,7 @@ record PresentSchema(List<Item> items) {
     static Set<String> replicated(Connection connection) throws SQLException {
         Set<String> names = new TreeSet<>();
         if (!TableColumns.read(connection, INTERNAL + "_table").columns().isEmpty()) {
-            try (Statement statement = connection.createStatement();
-                    ResultSet rows = statement.executeQuery("SELECT name FROM " + INTERNAL + "_table")) {
-                while (rows.next()) {
-                    names.add(rows.getString(1));
-                }
-            }
+            names.addAll(PlainSql.texts(connection, "SELECT name FROM " + INTERNAL + "_table"));
         }
         return names;
     }

@@ -4,9 +4,7 @@ import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -85,18 +83,14 @@ record SchemaMemory(Set<Entry> entries) {
     }
 
     void write(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("CREATE TABLE IF NOT EXISTS " + NAME + " (type TEXT NOT NULL, name TEXT NOT NULL,"
-                    + " sql TEXT NOT NULL, PRIMARY KEY (type, name)) WITHOUT ROWID");
-            statement.execute("DELETE FROM " + NAME);
-        }
-        try (PreparedStatement insert = connection.prepareStatement("INSERT INTO " + NAME + " VALUES (?, ?, ?)")) {
-            for (Entry entry : entries) {
-                insert.setString(1, entry.type());
-                insert.setString(2, entry.name());
-                insert.setString(3, entry.sql());
-                insert.executeUpdate();
-            }
+        PlainSql.execute(
+                connection,
+                "CREATE TABLE IF NOT EXISTS " + NAME + " (type TEXT NOT NULL, name TEXT NOT NULL,"
+                        + " sql TEXT NOT NULL, PRIMARY KEY (type, name)) WITHOUT ROWID");
+        PlainSql.execute(connection, "DELETE FROM " + NAME);
+        for (Entry entry : entries) {
+            PlainSql.update(
+                    connection, "INSERT INTO " + NAME + " VALUES (?, ?, ?)", entry.type(), entry.name(), entry.sql());
         }
     }
 }

@@ -16,7 +16,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -255,13 +254,12 @@ final class SchemaReader {
         String sql = other.kind() == Kind.VIEW
                 ? "SELECT * FROM " + SqlNames.quote(other.name()) + " LIMIT 0"
                 : UserTrigger.of(other.sql()).firing(TableColumns.read(scratch, other.target()));
-        try (Statement statement = scratch.createStatement()) {
-            statement.execute(sql);
+        try {
+            PlainSql.execute(scratch, sql);
         } catch (SQLException e) {
             refuse(other.statement(), other.statement().refused(e));
-            try (Statement statement = scratch.createStatement()) { // or those that use it would repeat its fault
-                statement.execute("DROP " + other.kind().name() + " IF EXISTS " + SqlNames.quote(other.name()));
-            }
+            // or those that use it would repeat its fault
+            PlainSql.execute(scratch, "DROP " + other.kind().name() + " IF EXISTS " + SqlNames.quote(other.name()));
         }
     }
 }

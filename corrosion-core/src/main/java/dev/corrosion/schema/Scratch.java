@@ -2,13 +2,12 @@ package dev.corrosion.schema;
 
 import static dev.corrosion.sql.SqlNames.quote;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Collection;
 import java.util.List;
 import org.slf4j.Logger;
@@ -30,15 +29,10 @@ final class Scratch {
         if (alterations.isEmpty()) {
             return true;
         }
-        try (Connection scratch = open();
-                Statement statement = scratch.createStatement()) {
-            for (String sql : present) {
-                statement.execute(sql);
-            }
+        try (Connection scratch = open()) {
+            PlainSql.execute(scratch, present);
             try {
-                for (String sql : alterations) {
-                    statement.execute(sql);
-                }
+                PlainSql.execute(scratch, alterations);
                 return true;
             } catch (SQLException e) {
                 log.debug("The table must be rebuilt: {}", SqlErrors.reason(e));
@@ -54,17 +48,14 @@ final class Scratch {
      * @throws SQLException if it could differ between nodes
      */
     static String defaultLiteral(String column, String definition) throws SQLException {
-        try (Connection scratch = open();
-                Statement statement = scratch.createStatement()) {
+        try (Connection scratch = open()) {
             // Without a rowid, because SQLite adds no column with that name to a table that has one.
             String other = SqlNames.same(column, "x") ? "y" : "x";
-            statement.execute("CREATE TABLE scratch (" + other + " INTEGER PRIMARY KEY) WITHOUT ROWID");
-            statement.execute("INSERT INTO scratch VALUES (0)");
-            statement.execute("ALTER TABLE scratch ADD COLUMN " + definition);
-            try (ResultSet row = statement.executeQuery("SELECT quote(" + quote(column) + ") FROM scratch")) {
-                row.next();
-                return row.getString(1);
-            }
+            PlainSql.execute(scratch, "CREATE TABLE scratch (" + other + " INTEGER PRIMARY KEY) WITHOUT ROWID");
+            PlainSql.execute(scratch, "INSERT INTO scratch VALUES (0)");
+            PlainSql.execute(scratch, "ALTER TABLE scratch ADD COLUMN " + definition);
+            return PlainSql.texts(scratch, "SELECT quote(" + quote(column) + ") FROM scratch")
+                    .get(0);
         }
     }
 

@@ -1,11 +1,9 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -68,24 +66,17 @@ record TableColumns(List<Column> columns) {
     }
 
     static TableColumns read(Connection connection, String table) throws SQLException {
-        List<Column> columns = new ArrayList<>();
-        try (PreparedStatement select = connection.prepareStatement(
-                "SELECT name, type, \"notnull\", dflt_value, pk, hidden FROM pragma_table_xinfo(?) ORDER BY cid")) {
-            select.setString(1, table);
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    columns.add(new Column(
-                            rows.getString(1),
-                            rows.getString(2),
-                            rows.getInt(3) != 0,
-                            rows.getString(4),
-                            rows.getInt(5),
-                            rows.getInt(6) != 0,
-                            rows.getInt(6) == STORED));
-                }
-            }
-        }
-        return new TableColumns(columns);
+        String select =
+                "SELECT name, type, \"notnull\", dflt_value, pk, hidden FROM pragma_table_xinfo(?) ORDER BY cid";
+        PlainSql.Mapping<Column> column = row -> new Column(
+                row.getString(1),
+                row.getString(2),
+                row.getInt(3) != 0,
+                row.getString(4),
+                row.getInt(5),
+                row.getInt(6) != 0,
+                row.getInt(6) == STORED);
+        return new TableColumns(PlainSql.list(connection, select, column, table));
     }
 
     Optional<Column> find(String name) {

@@ -62,7 +62,8 @@ final class TableReplacement {
     }
 
     /** Returns false, with nothing changed, if the new table refuses a row. */
-    private static boolean copy(Statement statement, SchemaChanges replication, TableShape before, TableShape after, String sql)
+    private static boolean copy(
+            Statement statement, SchemaChanges replication, TableShape before, TableShape after, String sql)
             throws SQLException {
         List<String> common = before.columns().stream()
                 .map(TableShape.Column::name)

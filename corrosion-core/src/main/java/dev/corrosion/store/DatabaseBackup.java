@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConfig;
@@ -120,10 +119,7 @@ public final class DatabaseBackup {
     public static void matchPageSize(Connection alone, Connection live) throws SQLException {
         long wanted = PlainSql.number(live, "PRAGMA page_size");
         if (PlainSql.number(alone, "PRAGMA page_size") != wanted) {
-            try (Statement statement = alone.createStatement()) {
-                statement.execute("PRAGMA page_size = " + wanted);
-                statement.execute("VACUUM");
-            }
+            PlainSql.execute(alone, List.of("PRAGMA page_size = " + wanted, "VACUUM"));
         }
     }
 

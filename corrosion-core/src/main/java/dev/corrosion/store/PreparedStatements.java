@@ -1,10 +1,15 @@
 package dev.corrosion.store;
 
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.sqlite.core.CoreStatement;
 
 /**
@@ -60,6 +65,37 @@ public final class PreparedStatements implements AutoCloseable {
             eldest.getValue().close();
         }
         return made;
+    }
+
+    /** Returns the number of changed rows. */
+    public int update(String sql, @Nullable Object... parameters) throws SQLException {
+        return PlainSql.bind(get(sql), parameters).executeUpdate();
+    }
+
+    /** Returns a result that the caller closes. */
+    public ResultSet query(String sql, @Nullable Object... parameters) throws SQLException {
+        return PlainSql.bind(get(sql), parameters).executeQuery();
+    }
+
+    public <T> List<T> list(String sql, PlainSql.Mapping<T> mapping, Object... parameters) throws SQLException {
+        List<T> rows = new ArrayList<>();
+        try (ResultSet row = query(sql, parameters)) {
+            while (row.next()) {
+                rows.add(mapping.map(row));
+            }
+        }
+        return rows;
+    }
+
+    /** Returns the first column of the first row, or null if there is no row. */
+    public @Nullable Long number(String sql, Object... parameters) throws SQLException {
+        try (ResultSet row = query(sql, parameters)) {
+            return row.next() ? (Long) row.getLong(1) : null;
+        }
+    }
+
+    public boolean exists(String sql, Object... parameters) throws SQLException {
+        return number(sql, parameters) != null;
     }
 
     /** Returns a statement that the caller closes. */

@@ -190,10 +190,14 @@ class DeferredChangesTest {
         List<Change> stale = newer.changes();
         newer.write("UPDATE u SET v = 'new'");
         older.fetch(newer);
-        older.database.write(c -> older.replica.merges().mergeVersions(c, stale)).join();
+        older.database
+                .write(c -> older.replica.merges().mergeVersions(c, stale))
+                .join();
         newer.write("DELETE FROM u");
         older.fetch(newer);
-        older.database.write(c -> older.replica.merges().mergeVersions(c, stale)).join();
+        older.database
+                .write(c -> older.replica.merges().mergeVersions(c, stale))
+                .join();
         assertThat(older.changes()).containsExactlyElementsOf(newer.changes());
     }
 

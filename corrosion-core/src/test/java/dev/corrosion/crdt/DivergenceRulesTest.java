@@ -191,7 +191,12 @@ class DivergenceRulesTest {
                         .write(c -> {
                             one.replica().recorder().begin("7");
                             SchemaMigration.apply(
-                                    c, one.replica().schema(), List.of(new SchemaSource("test", sql)), false, "", Instant.EPOCH);
+                                    c,
+                                    one.replica().schema(),
+                                    List.of(new SchemaSource("test", sql)),
+                                    false,
+                                    "",
+                                    Instant.EPOCH);
                             return one.replica().recorder().finish();
                         })
                         .join())

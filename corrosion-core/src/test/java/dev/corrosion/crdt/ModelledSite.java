@@ -124,7 +124,9 @@ class ModelledSite implements AutoCloseable {
                         LocalTransaction done = replica.recorder().finish();
                         return done.version() == 0
                                 ? List.<Change>of()
-                                : replica.recorder().changes(done, Integer.MAX_VALUE).changes();
+                                : replica.recorder()
+                                        .changes(done, Integer.MAX_VALUE)
+                                        .changes();
                     })
                     .join();
             committed(before, transaction.undone());
@@ -218,7 +220,9 @@ class ModelledSite implements AutoCloseable {
 
     private @Nullable List<Boolean> mergeIntoStore(List<Change> changes) {
         try {
-            return database.write(c -> replica.merges().merge(c, changes)).join().impact();
+            return database.write(c -> replica.merges().merge(c, changes))
+                    .join()
+                    .impact();
         } catch (CompletionException e) {
             if (e.getCause() instanceof MergeException) {
                 return null;

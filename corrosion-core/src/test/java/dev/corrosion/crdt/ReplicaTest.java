@@ -124,10 +124,20 @@ class ReplicaTest {
                         .join())
                 .hasMessageContaining("no");
         assertThat(replica.tables()).extracting(ReplicatedTable::name).containsExactly("t");
-        assertThatThrownBy(() -> database.write(c -> replica.merges().merge(
-                                c,
-                                List.of(new Change(
-                                        "u", PackedKey.pack(List.of("k")), "-1", null, 1, 1, OTHER, 1, 0, "9"))))
+        assertThatThrownBy(() -> database.write(c -> replica.merges()
+                                .merge(
+                                        c,
+                                        List.of(new Change(
+                                                "u",
+                                                PackedKey.pack(List.of("k")),
+                                                "-1",
+                                                null,
+                                                1,
+                                                1,
+                                                OTHER,
+                                                1,
+                                                0,
+                                                "9"))))
                         .join())
                 .hasMessageContaining("no replicated table u");
     }
@@ -174,7 +184,8 @@ class ReplicaTest {
 
     @Test
     void mergesWithoutRecordingOwnChanges() {
-        database.write(c -> replica.merges().merge(c, List.of(cell("x", "a", 1L, 4)))).join();
+        database.write(c -> replica.merges().merge(c, List.of(cell("x", "a", 1L, 4))))
+                .join();
         assertThat(replica.own().version()).isZero();
         assertThat(changes()).containsExactly(cell("x", "a", 1L, 4));
     }
@@ -202,13 +213,14 @@ class ReplicaTest {
     @Test
     void resolvesConflictsWithinOneMerge() {
         // the second value of the cell is compared with the first as the column's affinity has converted it
-        database.write(c -> replica.merges().merge(
-                        c,
-                        List.of(
-                                cell("x", "a", "old", 1),
-                                cell("x", "a", "new", 2),
-                                cell("x", "b", 5L, 1),
-                                cell("x", "b", 4L, 1))))
+        database.write(c -> replica.merges()
+                        .merge(
+                                c,
+                                List.of(
+                                        cell("x", "a", "old", 1),
+                                        cell("x", "a", "new", 2),
+                                        cell("x", "b", 5L, 1),
+                                        cell("x", "b", 4L, 1))))
                 .join();
         assertThat(changes()).containsExactlyInAnyOrder(cell("x", "a", "new", 2), cell("x", "b", 5L, 1));
     }
@@ -235,7 +247,8 @@ class ReplicaTest {
         write("INSERT INTO t VALUES ('y', 1, 2)");
         write("UPDATE t SET a = 3, b = 3 WHERE id = 'x'");
         write("DELETE FROM t WHERE id = 'y'");
-        database.write(c -> replica.merges().merge(c, List.of(cell("z", "a", 1L, 1)))).join();
+        database.write(c -> replica.merges().merge(c, List.of(cell("z", "a", 1L, 1))))
+                .join();
 
         assertThat(nextSurviving(SELF, 1, 9)).isEqualTo(1); // all its cells are overwritten, one by one
         assertThat(page(replica.tables(), 1, 0, 9999)).isEqualTo(new ChangePage(List.of(), true, true));
@@ -336,7 +349,8 @@ class ReplicaTest {
         database.write(c -> {
                     run(c, "CREATE TABLE kept (part BLOB)");
                     run(c, "INSERT INTO kept VALUES (zeroblob(" + (Database.MAX_VALUE_BYTES + (512 << 10)) + "))");
-                    return replica.merges().merge(c, List.of(cell("k".repeat(100), "b", new byte[Database.MAX_VALUE_BYTES], 1)));
+                    return replica.merges()
+                            .merge(c, List.of(cell("k".repeat(100), "b", new byte[Database.MAX_VALUE_BYTES], 1)));
                 })
                 .join();
     }
@@ -409,7 +423,8 @@ class ReplicaTest {
         write("INSERT INTO t VALUES ('x', 1, 2)", "INSERT INTO t VALUES ('y', 1, 2)");
         write("UPDATE t SET b = 3 WHERE id = 'x'", "DELETE FROM t WHERE id = 'y'");
         write("INSERT INTO t VALUES ('y', 5, 6)", "UPDATE t SET id = 'z' WHERE id = 'x'");
-        database.write(c -> replica.merges().merge(c, List.of(cell("w", "a", 1L, 1)))).join();
+        database.write(c -> replica.merges().merge(c, List.of(cell("w", "a", 1L, 1))))
+                .join();
         List<String> expected = changes().stream()
                 .map(change -> String.join(
                         "|",
@@ -444,8 +459,11 @@ class ReplicaTest {
     void keepsChangesOfPreviousIdentity() {
         ActorId third = new ActorId(new UUID(0, 7));
         write("INSERT INTO t VALUES ('x', 1, 2)");
-        database.write(c -> replica.merges().merge(
-                        c, List.of(new Change("t", PackedKey.pack(List.of("z")), "a", 5L, 1, 8, third, 1, 0, "9"))))
+        database.write(c -> replica.merges()
+                        .merge(
+                                c,
+                                List.of(new Change(
+                                        "t", PackedKey.pack(List.of("z")), "a", 5L, 1, 8, third, 1, 0, "9"))))
                 .join();
         write("INSERT INTO t VALUES ('y', 1, 2)");
         List<Change> before = changes();
@@ -482,8 +500,8 @@ class ReplicaTest {
     void mergesLaterVersionsOfPreviousIdentity() {
         write("INSERT INTO t VALUES ('x', 1, 2)");
         Change lost = new Change("t", PackedKey.pack(List.of("x")), "a", 3L, 2, 2, SELF, 1, 0, "9");
-        assertThatThrownBy(() ->
-                        database.write(c -> replica.merges().merge(c, List.of(lost))).join())
+        assertThatThrownBy(() -> database.write(c -> replica.merges().merge(c, List.of(lost)))
+                        .join())
                 .hasMessageContaining("older copy");
         database.write(c -> {
                     replica.own().renewIdentityAtNextOpen(c);

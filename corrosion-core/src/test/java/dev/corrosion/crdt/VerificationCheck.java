@@ -48,7 +48,9 @@ final class VerificationCheck {
     private static Map<ActorId, ActorVersions> holds(ModelledNode node) {
         Map<ActorId, ActorVersions> holds = new HashMap<>(node.holds());
         if (node.replica.own().version() > 0) {
-            holds.put(node.replica.own().id(), new ActorVersions(node.replica.own().version(), RangeSet.EMPTY));
+            holds.put(
+                    node.replica.own().id(),
+                    new ActorVersions(node.replica.own().version(), RangeSet.EMPTY));
         }
         return holds;
     }

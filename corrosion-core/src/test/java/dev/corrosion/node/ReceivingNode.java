@@ -57,7 +57,8 @@ public final class ReceivingNode {
                                 previous.get().version());
                         replica.own().forgetPrevious(connection);
                     }
-                    return Ledger.load(connection, replica.own().id(), replica.own().version());
+                    return Ledger.load(
+                            connection, replica.own().id(), replica.own().version());
                 })
                 .join();
         return new ReceivingNode(database, replica, ledger);

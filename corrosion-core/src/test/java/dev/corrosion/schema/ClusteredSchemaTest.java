@@ -188,7 +188,8 @@ class ClusteredSchemaTest extends SchemaTestBase {
                     Tombstones tombstones = replica.tombstones(c);
                     Horizon reach = Horizon.NONE;
                     for (ScanPosition at = ScanPosition.START; at != null; ) {
-                        TombstoneBatch<Horizon> batch = tombstones.reach(Map.of(owner.replica.own().id(), 3L), at, 1);
+                        TombstoneBatch<Horizon> batch =
+                                tombstones.reach(Map.of(owner.replica.own().id(), 3L), at, 1);
                         reach = reach.join(batch.found());
                         at = batch.next();
                     }

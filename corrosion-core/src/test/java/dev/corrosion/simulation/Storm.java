@@ -2,7 +2,6 @@ package dev.corrosion.simulation;
 
 import dev.corrosion.Statement;
 import dev.corrosion.crdt.OwnActor;
-import dev.corrosion.crdt.Replica;
 import dev.corrosion.node.SimulatedNode;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -9,7 +9,6 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.OwnActor;
-import dev.corrosion.crdt.Replica;
 import dev.corrosion.feature.Software;
 import dev.corrosion.protocol.Changes;
 import dev.corrosion.protocol.VersionId;

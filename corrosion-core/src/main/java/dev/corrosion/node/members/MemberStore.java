@@ -10,9 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -43,23 +41,13 @@ public final class MemberStore {
     private MemberStore() {}
 
     public static void createTable(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.executeUpdate("CREATE TABLE IF NOT EXISTS " + TABLE
-                    + "(id TEXT PRIMARY KEY, name TEXT NOT NULL, region TEXT NOT NULL, host TEXT NOT NULL,"
-                    + " port INTEGER NOT NULL, state TEXT NOT NULL, incarnation INTEGER NOT NULL,"
-                    + " started_at INTEGER NOT NULL, since INTEGER NOT NULL) WITHOUT ROWID");
-            if (!hasView(statement)) {
-                statement.executeUpdate("DROP VIEW IF EXISTS " + ProvidedViews.MEMBERS);
-                statement.executeUpdate(VIEW);
-            }
-        }
-    }
-
-    private static boolean hasView(Statement statement) throws SQLException {
-        try (ResultSet view = statement.executeQuery(
-                "SELECT sql FROM sqlite_schema WHERE type = 'view' AND name = '" + ProvidedViews.MEMBERS + "'")) {
-            return view.next() && VIEW.equals(view.getString(1));
-        }
+        PlainSql.execute(
+                connection,
+                "CREATE TABLE IF NOT EXISTS " + TABLE
+                        + "(id TEXT PRIMARY KEY, name TEXT NOT NULL, region TEXT NOT NULL, host TEXT NOT NULL,"
+                        + " port INTEGER NOT NULL, state TEXT NOT NULL, incarnation INTEGER NOT NULL,"
+                        + " started_at INTEGER NOT NULL, since INTEGER NOT NULL) WITHOUT ROWID");
+        PlainSql.keepView(connection, ProvidedViews.MEMBERS, VIEW);
     }
 
     /**
@@ -93,19 +81,15 @@ public final class MemberStore {
 
     /** Replaces the members in one database with those of another. */
     public static void copy(Connection from, Connection to) throws SQLException {
-        try (Statement delete = to.createStatement();
-                Statement select = from.createStatement();
-                PreparedStatement insert =
-                        to.prepareStatement("INSERT INTO " + TABLE + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)")) {
-            delete.executeUpdate("DELETE FROM " + TABLE);
-            try (ResultSet rows = select.executeQuery("SELECT * FROM " + TABLE)) {
-                while (rows.next()) {
-                    for (int i = 1; i <= 9; i++) {
-                        insert.setObject(i, rows.getObject(i));
-                    }
-                    insert.executeUpdate();
+        PlainSql.execute(to, "DELETE FROM " + TABLE);
+        try (PreparedStatement insert =
+                to.prepareStatement("INSERT INTO " + TABLE + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)")) {
+            PlainSql.forEach(from, "SELECT * FROM " + TABLE, row -> {
+                for (int i = 1; i <= 9; i++) {
+                    insert.setObject(i, row.getObject(i));
                 }
-            }
+                insert.executeUpdate();
+            });
         }
     }
 

@@ -135,7 +135,8 @@ public final class Applier {
 
     private Outcome apply(Connection connection, List<? extends ApplyEvent> batch, boolean savepoints)
             throws SQLException {
-        ApplyTransaction transaction = new ApplyTransaction(connection, replica.merges(), replica.statements(), ledger, rejections, savepoints);
+        ApplyTransaction transaction = new ApplyTransaction(
+                connection, replica.merges(), replica.statements(), ledger, rejections, savepoints);
         Outcome outcome = new Outcome(transaction);
         long now = holdBack.advance(counters.timings.now());
         if (failed) {

@@ -8,7 +8,6 @@ import dev.corrosion.crdt.IncompleteRows;
 import dev.corrosion.crdt.IncompleteRows.Evidence;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.Merges;
-import dev.corrosion.store.PreparedStatements;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
@@ -18,6 +17,7 @@ import dev.corrosion.protocol.Changes;
 import dev.corrosion.protocol.VersionId;
 import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.protocol.Wire;
+import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -71,7 +71,12 @@ final class ApplyTransaction implements HoldBackQueue.Target {
 
     /** @param savepoints whether a version that does not fit is left out; otherwise it fails the transaction */
     ApplyTransaction(
-            Connection connection, Merges merges, PreparedStatements statements, Ledger ledger, RejectedVersions rejections, boolean savepoints)
+            Connection connection,
+            Merges merges,
+            PreparedStatements statements,
+            Ledger ledger,
+            RejectedVersions rejections,
+            boolean savepoints)
             throws SQLException {
         this.connection = connection;
         this.merges = merges;

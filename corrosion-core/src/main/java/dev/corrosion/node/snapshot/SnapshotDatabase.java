@@ -98,10 +98,8 @@ final class SnapshotDatabase implements AutoCloseable {
         PartialVersions.createTable(connection);
         PartialVersions.clear(
                 connection); // changes merged into the snapshot may belong to versions that the peer had only in part
-        try (Statement statement = connection.createStatement()) {
-            for (String table : unreplicated(connection)) {
-                statement.execute("DROP TABLE " + SqlNames.quote(table));
-            }
+        for (String table : unreplicated(connection)) {
+            PlainSql.execute(connection, "DROP TABLE " + SqlNames.quote(table));
         }
         replica.recorder().begin("0");
         SchemaMigration.disown(connection);

@@ -139,8 +139,8 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         prepared.own().advanceTo(offline, replica.own().version());
         new KeptTables(offline, prepared.schema(), context.options().application())
                 .learn(ClusterTables.read(connection).all());
-        LocalChangesTransfer carryOver =
-                new LocalChangesTransfer(connection, replica.tables(), replica.own().id(), copy);
+        LocalChangesTransfer carryOver = new LocalChangesTransfer(
+                connection, replica.tables(), replica.own().id(), copy);
         LocalChangesTransfer.Result result;
         if (missedNothing) {
             carryOver.all(offline, here);

@@ -7,6 +7,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,19 +27,25 @@ public final class PlainSql {
     private PlainSql() {}
 
     public static void execute(Connection connection, String sql) throws SQLException {
+        execute(connection, List.of(sql));
+    }
+
+    public static void execute(Connection connection, Collection<String> sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
+            for (String one : sql) {
+                statement.execute(one);
+            }
         }
     }
 
     /** Returns the number of changed rows. */
-    public static int update(Connection connection, String sql, Object... parameters) throws SQLException {
+    public static int update(Connection connection, String sql, @Nullable Object... parameters) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             return bind(statement, parameters).executeUpdate();
         }
     }
 
-    public static void forEach(Connection connection, String sql, Action action, Object... parameters)
+    public static void forEach(Connection connection, String sql, Action action, @Nullable Object... parameters)
             throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql);
                 ResultSet row = bind(statement, parameters).executeQuery()) {
@@ -75,6 +82,14 @@ public final class PlainSql {
         return list(connection, sql, row -> row.getString(1));
     }
 
+    /** Creates or replaces a view, unless it has this definition. */
+    public static void keepView(Connection connection, String name, String create) throws SQLException {
+        String same = "SELECT 1 FROM sqlite_schema WHERE type = 'view' AND name = ? AND sql = ?";
+        if (number(connection, same, name, create) == 0) {
+            execute(connection, List.of("DROP VIEW IF EXISTS " + name, create));
+        }
+    }
+
     /** Copies the current row of a result. */
     public static Row row(ResultSet result) throws SQLException {
         List<String> columns = new ArrayList<>();
@@ -87,7 +102,8 @@ public final class PlainSql {
         return Row.of(columns, values);
     }
 
-    private static PreparedStatement bind(PreparedStatement statement, Object[] parameters) throws SQLException {
+    public static PreparedStatement bind(PreparedStatement statement, @Nullable Object[] parameters)
+            throws SQLException {
         for (int i = 0; i < parameters.length; i++) {
             statement.setObject(i + 1, parameters[i]);
         }

@@ -3,6 +3,7 @@ package dev.corrosion.cli;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,10 +53,8 @@ final class DatabaseFile {
         config.setBusyTimeout(5_000);
         // Not opened read-only, because SQLite could then not read the WAL that a killed node has left.
         try (Connection connection = config.createConnection("jdbc:sqlite:" + uri(file))) {
-            try (java.sql.Statement pragma = connection.createStatement()) {
-                pragma.execute("PRAGMA query_only = ON");
-                pragma.execute("PRAGMA ignore_check_constraints = ON"); // a row that breaks one is no damage
-            }
+            PlainSql.execute(connection, "PRAGMA query_only = ON");
+            PlainSql.execute(connection, "PRAGMA ignore_check_constraints = ON"); // a row that breaks one is no damage
             try (PreparedStatement select = connection.prepareStatement(query.sql())) {
                 for (int i = 0; i < query.parameters().size(); i++) {
                     SqlValues.bind(select, i + 1, query.parameters().get(i));
