@@ -140,7 +140,7 @@ public final class ComparedTable {
         return key;
     }
 
-    List<String> columns() {
+    public List<String> columns() {
         return columns.stream().map(Column::name).toList();
     }
 

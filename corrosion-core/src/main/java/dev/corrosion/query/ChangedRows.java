@@ -92,6 +92,23 @@ public final class ChangedRows {
         return last == null ? null : last.last();
     }
 
+    /** Returns whether the changes may affect the result of a query. */
+    public boolean touches(ReadSet read) {
+        return tables.entrySet().stream()
+                .anyMatch(table -> read.reads(table.getKey(), table.getValue().columns()));
+    }
+
+    /** Returns the last transaction that changed what a query reads, or null. */
+    @Nullable Cause last(ReadSet read) {
+        List<String> names = new ArrayList<>();
+        tables.forEach((name, table) -> {
+            if (read.reads(name, table.columns())) {
+                names.add(name);
+            }
+        });
+        return last(names);
+    }
+
     /** Returns a copy with only these rows of one table. */
     ChangedRows only(String name, Collection<Key> keys) {
         Table table = Objects.requireNonNull(tables.get(name));

@@ -157,7 +157,7 @@ public final class Evaluation {
         if (engine.schemaVersion(snapshot) != analysis.schemaVersion()) {
             return analyzeAgain(snapshot, changed);
         }
-        if (!analysis.readSet().touchedBy(changed)) {
+        if (!changed.touches(analysis.readSet())) {
             return List.of();
         }
         try {
@@ -166,7 +166,7 @@ public final class Evaluation {
             if (plan instanceof RerunPlan) {
                 throw e;
             }
-            return rerun(snapshot, analysis.readSet().lastCause(changed), e);
+            return rerun(snapshot, changed.last(analysis.readSet()), e);
         }
     }
 
@@ -221,7 +221,7 @@ public final class Evaluation {
         analysis = again;
         plan = again.plan();
         try {
-            List<ResultChange> changes = follow(snapshot, again.readSet().lastCause(changed));
+            List<ResultChange> changes = follow(snapshot, changed.last(again.readSet()));
             planned();
             return changes;
         } catch (SQLException | RuntimeException e) {

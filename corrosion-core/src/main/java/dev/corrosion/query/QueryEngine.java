@@ -4,8 +4,6 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.memory.HeapMeter;
-import dev.corrosion.sql.PlainSql;
-import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;
@@ -14,14 +12,11 @@ import dev.corrosion.store.Statements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
-import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +68,7 @@ public final class QueryEngine {
                     * (query.sql().length() > PreparedStatements.MAX_KEPT_LENGTH
                             ? SqlTokenizer.tokenize(query.sql()).size()
                             : 0));
-            made = analyze(connection, schema, query);
+            made = QueryAnalysis.of(connection, schema, query);
         }
         if (query.sql().length() > PreparedStatements.MAX_KEPT_LENGTH) {
             return made;
@@ -96,7 +91,7 @@ public final class QueryEngine {
         QueryAnalysis analysis = analyze(connection, query);
         List<@Nullable Object> values =
                 sqliteValues(connection, Statements.requireQuery(query).parameters());
-        if (analysis.readsDates() && values.stream().anyMatch(value -> value != null && Determinism.isNow(value))) {
+        if (analysis.readsClock(values)) {
             throw new CorrosionException(
                     "a parameter is 'now' and the query calls a function of time, so its result may"
                             + " change without any row having changed; give the time itself");
@@ -107,19 +102,7 @@ public final class QueryEngine {
 
     /** Describes the plan of a query; fails as {@link #analyze}. */
     public SubscriptionPlan explain(Connection connection, Statement query) throws SQLException {
-        QueryAnalysis analysis = analyze(connection, query);
-        SubscriptionPlan.Key key;
-        try {
-            key = ResultKey.of(connection, catalog(connection), analysis);
-        } catch (SQLException | NotFollowed e) {
-            key = null; // SQLite does not accept it in parts
-        }
-        return new SubscriptionPlan(
-                analysis.tier(),
-                analysis.reason(),
-                List.copyOf(analysis.readSet().tables()),
-                analysis.columns(),
-                key);
+        return analyze(connection, query).explain(connection, catalog(connection));
     }
 
     /** Returns the prepared statements of a connection, for other reads on it. */
@@ -151,56 +134,6 @@ public final class QueryEngine {
             row.next();
             return row.getLong(1);
         }
-    }
-
-    private static QueryAnalysis analyze(Connection connection, DatabaseSchema schema, Statement query)
-            throws SQLException {
-        // EXPLAIN uses the schema that the connection has read last. Only reading a table makes SQLite look for a newer
-        // one.
-        PlainSql.number(connection, "SELECT count(*) FROM sqlite_schema");
-        Program program = new SqlCheck(connection, query.sql()).compile();
-        ReferencedNames names = ReferencedNames.of(query.sql(), schema);
-        Determinism determinism = new Determinism(query.sql(), program);
-        determinism.require(names.texts());
-        String sql = Statements.requireQuery(query).sql();
-        ReadSet readSet = ReadSet.of(program, schema, names);
-        List<String> columns = new ArrayList<>();
-        Map<String, Integer> origins = new HashMap<>();
-        try (PreparedStatement prepared = connection.prepareStatement(sql)) {
-            ResultSetMetaData metaData = prepared.getMetaData();
-            for (int i = 1; i <= metaData.getColumnCount(); i++) {
-                columns.add(metaData.getColumnLabel(i));
-                String table = metaData.getTableName(i);
-                if (table != null && !table.isEmpty()) {
-                    origins.putIfAbsent(SqlNames.lower(table + "." + metaData.getColumnLabel(i)), i - 1);
-                }
-            }
-        }
-        RerunPlan rerun =
-                new RerunPlan(sql, List.copyOf(columns), keyColumns(schema, readSet, origins), "it always works");
-        return new QueryAnalysis(
-                sql,
-                columns,
-                readSet,
-                Plan.of(connection, schema, sql, rerun),
-                rerun,
-                determinism.readsDates(),
-                schema.version());
-    }
-
-    /** Returns the result columns that contain the keys of all tables read; empty if one is missing. */
-    private static List<Integer> keyColumns(DatabaseSchema schema, ReadSet readSet, Map<String, Integer> origins) {
-        List<Integer> found = new ArrayList<>();
-        for (String table : readSet.tables()) {
-            for (KeyColumn key : schema.table(table).map(Table::key).orElse(List.of())) {
-                Integer column = origins.get(SqlNames.lower(table + "." + key.name()));
-                if (column == null) {
-                    return List.of();
-                }
-                found.add(column);
-            }
-        }
-        return List.copyOf(found);
     }
 
     /** Returns the values as SQLite stores them: an Integer becomes a Long, a time its text. */

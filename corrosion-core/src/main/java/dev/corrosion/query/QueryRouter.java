@@ -144,7 +144,8 @@ public final class QueryRouter {
             }
         }
         parts.forEach((evaluation, part) -> {
-            if (!whole.contains(evaluation) && evaluation.analysis().readSet().touchedBy(part)) {
+            if (!whole.contains(evaluation)
+                    && part.touches(evaluation.analysis().readSet())) {
                 routed.add(new RoutedChanges(evaluation, part));
             }
         });

@@ -27,37 +27,10 @@ public record ReadSet(Map<String, Set<String>> columns, boolean everything) {
         return columns.keySet();
     }
 
-    /** Returns whether the changes may affect the result. */
-    public boolean touchedBy(ChangedRows changed) {
-        return everything ? !changed.isEmpty() : changed.tables().stream().anyMatch(table -> reads(changed, table));
-    }
-
-    /** Returns whether a written row may affect the result. */
-    boolean touchedBy(WrittenRow row) {
-        Set<String> read = columns.get(row.table());
-        return everything || (read != null && (row.columns() == null || !Collections.disjoint(row.columns(), read)));
-    }
-
-    /** Returns the last transaction that changed any of it, or null. */
-    @Nullable Cause lastCause(ChangedRows changed) {
-        ChangedRows.@Nullable Table last = null;
-        for (String name : changed.tables()) {
-            ChangedRows.Table table = changed.table(name);
-            if (table != null
-                    && (everything || reads(changed, name))
-                    && (last == null || table.order() > last.order())) {
-                last = table;
-            }
-        }
-        return last == null ? null : last.last();
-    }
-
-    private boolean reads(ChangedRows changed, String name) {
-        ChangedRows.Table table = changed.table(name);
-        Set<String> read = columns.get(name);
-        return table != null
-                && read != null
-                && (table.columns() == null || !Collections.disjoint(table.columns(), read));
+    /** Returns whether a write to these columns of a table may affect the result; null stands for all columns. */
+    boolean reads(String table, @Nullable Set<String> written) {
+        Set<String> read = columns.get(table);
+        return everything || (read != null && (written == null || !Collections.disjoint(written, read)));
     }
 
     static ReadSet of(Program program, DatabaseSchema catalog, ReferencedNames names) {

@@ -23,14 +23,13 @@ final class Registrations {
     }
 
     boolean isTouchedBy(ChangedRows changed) {
-        return evaluations.keySet().stream()
-                .anyMatch(analysis -> analysis.readSet().touchedBy(changed));
+        return evaluations.keySet().stream().anyMatch(analysis -> changed.touches(analysis.readSet()));
     }
 
     /** Passes on the evaluations whose queries read something that has changed. */
     void touchedBy(ChangedRows changed, Consumer<Evaluation> consumer) {
         evaluations.forEach((analysis, same) -> {
-            if (analysis.readSet().touchedBy(changed)) {
+            if (changed.touches(analysis.readSet())) {
                 same.forEach(consumer);
             }
         });

@@ -50,7 +50,7 @@ final class RerunResult implements KeptResult {
 
     @Override
     public List<ResultChange> update(Connection snapshot, ChangedRows changed) throws SQLException {
-        return reset(snapshot, readSet.lastCause(changed));
+        return reset(snapshot, changed.last(readSet));
     }
 
     @Override

@@ -172,7 +172,7 @@ final class TableRoutes {
             return true;
         }
         for (Evaluation holder : holders.getOrDefault(key, Set.of())) {
-            if (holder.analysis().readSet().touchedBy(row)) {
+            if (holder.analysis().readSet().reads(row.table(), row.columns())) {
                 return true;
             }
         }

@@ -297,7 +297,7 @@ final class QueryUpdater {
             return true;
         }
         ChangedRows changed = written.changed();
-        return rerun.keySet().stream().anyMatch(query -> readSet(query).touchedBy(changed))
+        return rerun.keySet().stream().anyMatch(query -> changed.touches(readSet(query)))
                 || router.mayConcern(written.rows(), changed);
     }
 
@@ -369,13 +369,13 @@ final class QueryUpdater {
                 }
             }
             rerun.forEach((query, slow) -> {
-                if (readSet(query).touchedBy(changed)) {
+                if (changed.touches(readSet(query))) {
                     step.concerned = true;
                     slow.touched(changed);
                 }
             });
             starting.forEach((query, begun) -> {
-                if (readSet(query).touchedBy(changed)) {
+                if (changed.touches(readSet(query))) {
                     begun.remember(changed);
                 }
             });

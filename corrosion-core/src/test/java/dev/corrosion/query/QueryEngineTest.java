@@ -93,16 +93,16 @@ class QueryEngineTest {
         ReadSet readSet = analyze("SELECT count(*) FROM up WHERE service = 'a'").readSet();
 
         assertThat(readSet.columns()).isEqualTo(Map.of("services", Set.of("id", "service", "port")));
-        assertThat(readSet.touchedBy(updated("services", "note"))).isFalse();
-        assertThat(readSet.touchedBy(updated("services", "PORT"))).isTrue();
-        assertThat(readSet.touchedBy(updated("nodes", "port"))).isFalse();
+        assertThat(updated("services", "note").touches(readSet)).isFalse();
+        assertThat(updated("services", "PORT").touches(readSet)).isTrue();
+        assertThat(updated("nodes", "port").touches(readSet)).isFalse();
     }
 
     @Test
     void assumesVirtualTableReadsEverything() throws SQLException {
         ReadSet readSet = analyze("SELECT value FROM json_each('[1]')").readSet();
 
-        assertThat(readSet.touchedBy(updated("nodes", "name"))).isTrue();
+        assertThat(updated("nodes", "name").touches(readSet)).isTrue();
     }
 
     @ParameterizedTest

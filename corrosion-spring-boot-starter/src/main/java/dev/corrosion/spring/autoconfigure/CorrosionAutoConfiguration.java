@@ -154,7 +154,7 @@ public final class CorrosionAutoConfiguration {
                 contributedSchema,
                 customizers,
                 CorrosionOptions.Builder::build);
-        DatabaseLayout layout = new DatabaseLayout(database, properties.schema(), resources);
+        DatabaseLayout layout = new DatabaseLayout(database, properties.schema().locations(), resources);
         NamedDatabases databases = named.getIfAvailable(() -> new NamedDatabases(corrosion));
         return new SchemaReloader(
                 databases.databases().global(),
@@ -178,7 +178,7 @@ public final class CorrosionAutoConfiguration {
             CorrosionOpener opener,
             ConfigurableApplicationContext context) {
         TestIsolation.of(context.getEnvironment()).ifPresent(test -> test.opens(options.database()));
-        DatabaseLayout layout = new DatabaseLayout(database, properties.schema(), context);
+        DatabaseLayout layout = new DatabaseLayout(database, properties.schema().locations(), context);
         CorrosionOptions global = layout.global(options);
         String own = database.own();
         boolean dryRun = properties.schema().dryRun();

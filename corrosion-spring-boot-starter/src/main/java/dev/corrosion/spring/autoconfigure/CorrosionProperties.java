@@ -7,6 +7,7 @@ import dev.corrosion.MembershipOptions;
 import dev.corrosion.MembershipPreset;
 import dev.corrosion.SubscriptionLimits;
 import dev.corrosion.Synchronous;
+import dev.corrosion.internal.DatabaseNames;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +50,7 @@ public record CorrosionProperties(
         @DefaultValue Readiness readiness) {
 
     /** Name of the database file in the data directory. */
-    public static final String DATABASE_FILE = "corrosion.db";
+    public static final String DATABASE_FILE = DatabaseNames.FILE;
 
     static final String DEFAULT_DIRECTORY = "./data/corrosion";
 

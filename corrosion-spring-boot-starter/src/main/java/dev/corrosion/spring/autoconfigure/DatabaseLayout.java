@@ -20,10 +20,9 @@ final class DatabaseLayout {
     private final List<String> locations;
     private final SchemaFiles files;
 
-    DatabaseLayout(
-            DatabaseProperties properties, CorrosionProperties.Schema schema, ResourcePatternResolver resources) {
+    DatabaseLayout(DatabaseProperties properties, List<String> locations, ResourcePatternResolver resources) {
         this.properties = properties;
-        this.locations = schema.locations();
+        this.locations = locations;
         this.files = new SchemaFiles(resources);
     }
 
@@ -57,11 +56,7 @@ final class DatabaseLayout {
     }
 
     static Path file(CorrosionOptions application, String name) {
-        return application
-                .database()
-                .resolveSibling("databases")
-                .resolve(name)
-                .resolve(CorrosionProperties.DATABASE_FILE);
+        return application.database().resolveSibling("databases").resolve(name).resolve(DatabaseNames.FILE);
     }
 
     /** Returns what this node declares in a named database. */

@@ -58,7 +58,7 @@ public final class EarlyOptions {
                         CorrosionOptions.Builder::build);
         return new DatabaseLayout(
                         DatabaseProperties.of(binder),
-                        properties.schema(),
+                        properties.schema().locations(),
                         new PathMatchingResourcePatternResolver(resources))
                 .global(options);
     }

@@ -39,8 +39,11 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
             @Nullable SslBundles bundles,
             ConfigurableApplicationContext context) {
         DatabaseProperties named = DatabaseProperties.of(Binder.get(context.getEnvironment()));
-        DatabaseLayout layout = new DatabaseLayout(named, properties.schema(), context);
+        DatabaseLayout layout = new DatabaseLayout(named, properties.schema().locations(), context);
         boolean isTest = TestIsolation.of(context.getEnvironment()).isPresent();
+        CorrosionProperties.Readiness readiness = properties.readiness();
+        boolean failsAlone =
+                readiness.failOnTimeout() && readiness.waitFor() != CorrosionProperties.Readiness.WaitFor.NOTHING;
         NamedDatabases databases = new NamedDatabases(global);
         try {
             for (DatabaseProperties.Held held : named.all()) {
@@ -50,7 +53,7 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
                     BundlePasswords.requireResolved(Binder.get(context.getEnvironment()), bundle);
                 }
                 CertificateSource certificates = bundle == null ? null : new BundleCertificates(bundle, bundles);
-                NamedNode node = new NamedNode(name, global, application, named, properties.readiness());
+                NamedNode node = new NamedNode(name, global, application, named, readiness.timeout(), failsAlone);
                 Supplier<Corrosion> open = () -> {
                     CorrosionOptions.Builder options =
                             layout.named(application, name).port(isTest && !name.equals(named.own()) ? 0 : held.port());
@@ -59,7 +62,11 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
                                 .acceptedSecrets(held.acceptedSecrets())
                                 .certificates(certificates);
                     }
-                    return open(name, () -> node.open(besideGlobal(options, application, global), opener));
+                    return open(
+                            name,
+                            () -> node.open(
+                                    besideGlobal(options, application, global),
+                                    (all, holders) -> opener.openNamed(name, all, holders)));
                 };
                 databases.nodes.put(name, node);
                 databases.add(name, new RestartableCorrosion(open, context::isClosed, node::pending));

@@ -8,6 +8,7 @@ import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.internal.SeedRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -49,7 +51,8 @@ final class NamedNode {
     private final Corrosion global;
     private final CorrosionOptions application;
     private final DatabaseProperties properties;
-    private final CorrosionProperties.Readiness readiness;
+    private final Duration patience;
+    private final boolean failsAlone;
     private final Set<String> writtenLater = new ConcurrentSkipListSet<>();
 
     /** Exists from before the database is created until it has the data, so that a restart does not serve a part of it. */
@@ -58,17 +61,20 @@ final class NamedNode {
     private volatile Optional<String> pending = Optional.empty();
     private volatile boolean hasOtherHolders;
 
+    /** @param failsAlone whether the start fails if the global node has not found its cluster within the patience */
     NamedNode(
             String name,
             Corrosion global,
             CorrosionOptions application,
             DatabaseProperties properties,
-            CorrosionProperties.Readiness readiness) {
+            Duration patience,
+            boolean failsAlone) {
         this.name = name;
         this.global = global;
         this.application = application;
         this.properties = properties;
-        this.readiness = readiness;
+        this.patience = patience;
+        this.failsAlone = failsAlone;
         this.incomplete = DatabaseLayout.file(application, name).resolveSibling("incomplete");
     }
 
@@ -83,7 +89,7 @@ final class NamedNode {
     }
 
     /** Opens the node. The application's own database has the data when this returns; a held one gets it in the background. */
-    Corrosion open(CorrosionOptions.Builder builder, CorrosionOpener opener) {
+    Corrosion open(CorrosionOptions.Builder builder, BiFunction<CorrosionOptions, SeedRegistry, Corrosion> opener) {
         boolean isNew = Files.exists(incomplete) || !Files.exists(DatabaseLayout.file(application, name));
         if (isNew) {
             awaitCatalogue();
@@ -97,12 +103,11 @@ final class NamedNode {
                         .limit(MAX_NAMED)
                         .map(Holders.Entry::address)
                         .toList())
-                .waitForSync(
-                        isNew ? FOREVER : Objects.requireNonNullElse(application.waitForSync(), readiness.timeout()))
+                .waitForSync(isNew ? FOREVER : Objects.requireNonNullElse(application.waitForSync(), patience))
                 .build();
         pending = Optional.of("the database " + name + " is not synced yet on this node");
         markIncomplete(isNew);
-        Corrosion node = opener.openNamed(name, options, holders);
+        Corrosion node = opener.apply(options, holders);
         try {
             holders.follow(node, !isNew);
             if (name.equals(properties.own())) {
@@ -207,9 +212,7 @@ final class NamedNode {
 
     /** Waits until the global node knows what its cluster knows, or has none. */
     private void awaitCatalogue() {
-        boolean needsCluster = readiness.failOnTimeout()
-                && readiness.waitFor() != CorrosionProperties.Readiness.WaitFor.NOTHING
-                && !application.cluster().bootstrap().isEmpty();
+        boolean needsCluster = failsAlone && !application.cluster().bootstrap().isEmpty();
         await(
                 () -> {
                     NodeStatus status = global.status();
@@ -310,7 +313,7 @@ final class NamedNode {
 
     /** Returns whether a condition was met within the timeout. The time in which a node is copying does not count. */
     private boolean await(BooleanSupplier condition, Corrosion copying) {
-        long timeout = readiness.timeout().toNanos();
+        long timeout = patience.toNanos();
         long deadline = System.nanoTime() + timeout;
         while (!condition.getAsBoolean()) {
             if (copying.status().activity().sync().copying()) {

@@ -12,6 +12,9 @@ public final class DatabaseNames {
     /** Name of the database that all nodes of a cluster hold. */
     public static final String GLOBAL = "global";
 
+    /** Name of the file of a database in its directory. */
+    public static final String FILE = "corrosion.db";
+
     /** Table of the global database that lists the holders of the named ones. */
     public static final String HOLDERS = "named_database_holders";
 

@@ -11,6 +11,9 @@ import java.util.stream.Collectors;
 /** Syntax of CSV (RFC 4180). It tells whether a field has quotes, and refuses quotes that do not match. */
 final class CsvRecords {
 
+    /** Size of the largest row that an agent returns, in hexadecimal digits. */
+    static final int MAX_ROW_CHARACTERS = 64 << 20;
+
     private static final int MAX_FIELDS = 32_768;
     private static final int END = -1;
 
@@ -115,11 +118,10 @@ final class CsvRecords {
     }
 
     private void append(StringBuilder text, char next) {
-        if (++size > DataFile.MAX_ROW_CHARACTERS) {
+        if (++size > MAX_ROW_CHARACTERS) {
             throw invalid(
                     start,
-                    "the row has more than " + DataFile.MAX_ROW_CHARACTERS
-                            + " characters: look for a quote that is not closed");
+                    "the row has more than " + MAX_ROW_CHARACTERS + " characters: look for a quote that is not closed");
         }
         text.append(next);
     }

@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 /** File with rows for a table, and the rules that its formats share. */
 final class DataFile {
 
-    /** Size of the largest row that an agent returns, in hexadecimal digits. */
-    static final int MAX_ROW_CHARACTERS = 64 << 20;
-
     /** Characters in which the format and the header are looked for. */
     private static final int BEGINNING = 256 << 10;
 

@@ -21,7 +21,7 @@ final class JsonFile {
 
     private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxStringLength(DataFile.MAX_ROW_CHARACTERS)
+                    .maxStringLength(CsvRecords.MAX_ROW_CHARACTERS)
                     .build())
             .build();
 
@@ -96,9 +96,9 @@ final class JsonFile {
                 } else {
                     out.copyCurrentEvent(json);
                 }
-                if (text.getBuffer().length() > DataFile.MAX_ROW_CHARACTERS) {
+                if (text.getBuffer().length() > CsvRecords.MAX_ROW_CHARACTERS) {
                     throw new IllegalArgumentException(
-                            "the value has more than " + DataFile.MAX_ROW_CHARACTERS + " characters");
+                            "the value has more than " + CsvRecords.MAX_ROW_CHARACTERS + " characters");
                 }
             }
         }

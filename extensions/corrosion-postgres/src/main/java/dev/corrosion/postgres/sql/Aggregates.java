@@ -101,7 +101,7 @@ final class Aggregates {
         }
         Expr value = arguments.isEmpty() ? Expr.of(0) : casts.typed(arguments.get(0));
         if (call.distinct()) {
-            Types.comparable(value);
+            value.comparable();
             Errors.require(
                     order.stream().allMatch(term -> term.value().equals(value)),
                     "42P10",

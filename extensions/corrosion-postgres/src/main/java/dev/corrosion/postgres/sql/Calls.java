@@ -96,7 +96,7 @@ final class Calls {
             return WIDENED + rank;
         }
         // a column that is declared as INTEGER is a bigint here
-        return (type == INT8 && wanted == INT4) || Types.mayHold(argument, wanted) ? TOLERATED + rank : IMPOSSIBLE;
+        return (type == INT8 && wanted == INT4) || argument.mayHold(wanted) ? TOLERATED + rank : IMPOSSIBLE;
     }
 
     static PgException undefined(String name, List<Expr> arguments) {

@@ -140,7 +140,7 @@ final class Casts {
         boolean related = Types.common(from, type) != null
                 || EnumSet.of(JSON, JSONB).containsAll(List.of(from, type))
                 || (type == TIME && Types.TIMES.contains(from));
-        if (!text && !related && !Types.mayHold(value, type)) {
+        if (!text && !related && !value.mayHold(type)) {
             throw new PgException(
                     "42804",
                     "column \"" + column.name() + "\" is of type " + type.typeName() + ", but the value is of type "
@@ -182,7 +182,7 @@ final class Casts {
         if (common != null) {
             return common;
         }
-        boolean held = Types.mayHold(first, second.type()) || Types.mayHold(second, first.type());
+        boolean held = first.mayHold(second.type()) || second.mayHold(first.type());
         if (held && sqlState.equals("42883")) {
             PgType type = (Types.base(first.type()) == TEXT ? second : first).type();
             return type == DATE ? TIMESTAMP : type;
@@ -220,6 +220,6 @@ final class Casts {
         // a UUID in a text column is found by its text, with the index
         boolean text = common == BPCHAR || (common == UUID && typed.stream().anyMatch(value -> value.type() != UUID));
         PgType type = text ? TEXT : common == FLOAT4 ? FLOAT8 : literals;
-        return Lists.map(typed, value -> Types.comparable(to(value, type)));
+        return Lists.map(typed, value -> to(value, type).comparable());
     }
 }

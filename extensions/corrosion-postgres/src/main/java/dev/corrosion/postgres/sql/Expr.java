@@ -19,6 +19,25 @@ sealed interface Expr {
         return List.of();
     }
 
+    default boolean isRandom() {
+        return this instanceof Call call && call.routine().name().contains("random");
+    }
+
+    /** Returns whether the value may be taken for a type that applications keep in columns declared as TEXT. */
+    default boolean mayHold(PgType other) {
+        return Types.base(type()) == TEXT
+                && contains(Column.class::isInstance)
+                && (Types.TIMES.contains(other)
+                        || other == PgType.UUID
+                        || other == PgType.JSONB
+                        || other == PgType.JSON);
+    }
+
+    default Expr comparable() {
+        Errors.require(type() != PgType.JSON, "42883", "values of type json cannot be compared; cast them to jsonb");
+        return this;
+    }
+
     /** Looks at this node and all below it, except inside of subqueries. */
     default boolean contains(Predicate<Expr> test) {
         for (Expr part : parts()) {

@@ -47,7 +47,7 @@ final class ExpressionAnalyzer {
 
     /** Analyses a value by which rows are sorted or grouped. */
     Expr key(Value value) {
-        return Types.comparable(casts.typed(analyse(value)));
+        return casts.typed(analyse(value)).comparable();
     }
 
     /** Analyses the value of a clause that has no aggregates; null if the clause is absent. */

@@ -116,7 +116,7 @@ final class IndexRanges {
 
     /** A bound is the same for all rows, and has no comparison, whose collation SQLite would apply to the column. */
     private static boolean isUnfit(Expr part, Expr.Column column) {
-        return Routine.isRandom(part)
+        return part.isRandom()
                 || part instanceof Expr.Comparison
                 || part instanceof Expr.Aggregate
                 || (part instanceof Expr.Operation && !part.is(Op.RELABEL) && !part.is(Op.COALESCE))
@@ -172,7 +172,7 @@ final class IndexRanges {
                 || !(select.from() instanceof Query.Table table
                         && table.source().equals(column.source()))
                 || values.stream()
-                        .anyMatch(value -> value.contains(part -> Grouping.isWindow(part) || Routine.isRandom(part)))) {
+                        .anyMatch(value -> value.contains(part -> Grouping.isWindow(part) || part.isRandom()))) {
             return where == null ? "" : " WHERE " + condition(where, List.of());
         }
         String name = expressions.value(column);

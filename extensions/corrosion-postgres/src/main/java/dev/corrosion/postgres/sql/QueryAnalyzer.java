@@ -86,7 +86,7 @@ final class QueryAnalyzer {
                 (first, second) -> analysis.casts.common(List.of(first, second), "42804"));
         Query first = converted(left, types, analysis.casts::to);
         if (!operation.all()) {
-            first.values().forEach(Types::comparable);
+            first.values().forEach(Expr::comparable);
         }
         return new Query.SetOperation(
                 first.fields(),
@@ -144,8 +144,7 @@ final class QueryAnalyzer {
             define(scope, table.alias(), name, query);
             tables.add(new Query.Common(
                     name,
-                    table.materialized()
-                            || query.values().stream().anyMatch(value -> value.contains(Routine::isRandom)),
+                    table.materialized() || query.values().stream().anyMatch(value -> value.contains(Expr::isRandom)),
                     query));
         }
         return tables;

@@ -136,7 +136,7 @@ final class QueryEmitter {
         } else if (from instanceof Query.Derived derived) {
             String rows = subquery(derived.query());
             // SQLite would calculate a value anew for each of its uses
-            boolean random = derived.query().values().stream().anyMatch(value -> value.contains(Routine::isRandom));
+            boolean random = derived.query().values().stream().anyMatch(value -> value.contains(Expr::isRandom));
             return (random ? "(WITH `the values` AS MATERIALIZED " + rows + " SELECT * FROM `the values`)" : rows)
                     + " AS " + SqlNames.backQuote(derived.source());
         } else if (from instanceof Query.Elements elements) {

@@ -33,14 +33,13 @@ record Routine(
         String template,
         @Nullable Body body) {
 
+    /** SQL function that runs a body. */
+    static final String CALL = "postgres";
+
     /** Calculation in Java, with the classes of {@link Values}. */
     @FunctionalInterface
     interface Body {
         @Nullable Object apply(Arguments arguments);
-    }
-
-    static boolean isRandom(Expr value) {
-        return value instanceof Expr.Call call && call.routine().name.contains("random");
     }
 
     boolean accepts(int count) {
@@ -61,7 +60,7 @@ record Routine(
             } else if (form.charAt(++i) != '0') {
                 sql.append(arguments.get(form.charAt(i) - '1'));
             } else {
-                sql.append(SqlFunctions.CALL).append('(').append(id);
+                sql.append(CALL).append('(').append(id);
                 arguments.forEach(argument -> sql.append(',').append(argument));
                 sql.append(')');
             }

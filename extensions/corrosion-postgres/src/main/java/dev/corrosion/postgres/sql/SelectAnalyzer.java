@@ -36,7 +36,8 @@ final class SelectAnalyzer {
                 sorted.order(), term -> new Expr.Order(key(term.value()), term.descending(), term.nullsFirst()));
         List<Expr> on = Lists.map(select.distinctOn(), this::key);
         if (select.distinct()) {
-            fields.replaceAll(field -> new Field(field.name(), Types.comparable(analysis.casts.typed(field.value()))));
+            fields.replaceAll(field ->
+                    new Field(field.name(), analysis.casts.typed(field.value()).comparable()));
             Errors.require(
                     Lists.map(fields, Field::value).containsAll(Lists.map(order, Expr.Order::value)),
                     "42P10",
@@ -81,7 +82,9 @@ final class SelectAnalyzer {
             Errors.require(number >= 1 && number <= fields.size(), "42P10", "the query has no column " + digits.text());
             field = fields.get(number - 1);
         }
-        return field == null ? expressions.key(value) : Types.comparable(analysis.casts.typed(field.value()));
+        return field == null
+                ? expressions.key(value)
+                : analysis.casts.typed(field.value()).comparable();
     }
 
     private Query.@Nullable Groups groups(Syntax.Select select, List<Expr> results) {

@@ -112,7 +112,7 @@ final class SetFunctions {
         Expr step = casts.to(given, times ? INTERVAL : type);
         Expr last = casts.to(arguments.get(1), type);
         Errors.refuse(
-                last.contains(Routine::isRandom) || step.contains(Routine::isRandom),
+                last.contains(Expr::isRandom) || step.contains(Expr::isRandom),
                 "a random end or step of a series",
                 "pass it as a parameter");
         UnaryOperator<Expr> within =

@@ -18,7 +18,6 @@ import org.sqlite.core.Codes;
 
 /** Gives a connection of SQLite the functions and collations that translated statements use. A node finds it as a service. */
 public final class SqlFunctions implements ConnectionExtension {
-    static final String CALL = "postgres";
     static final String SUM = "postgres_sum";
 
     /** Memory that calculating with a text needs at most, for each of its characters. */
@@ -30,7 +29,7 @@ public final class SqlFunctions implements ConnectionExtension {
 
     @Override
     public void install(Connection connection) throws SQLException {
-        Function.create(connection, CALL, new Call(), -1, Function.FLAG_DETERMINISTIC);
+        Function.create(connection, Routine.CALL, new Call(), -1, Function.FLAG_DETERMINISTIC);
         Function.create(connection, SUM, new Sum(), 1, Function.FLAG_DETERMINISTIC);
         for (PgType type : PgType.values()) {
             if (Types.isCollated(type) && Types.base(type) == type) {

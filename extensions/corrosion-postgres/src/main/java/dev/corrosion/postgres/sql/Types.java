@@ -8,7 +8,6 @@ import static dev.corrosion.postgres.type.PgType.INT2;
 import static dev.corrosion.postgres.type.PgType.INT4;
 import static dev.corrosion.postgres.type.PgType.INT8;
 import static dev.corrosion.postgres.type.PgType.INTERVAL;
-import static dev.corrosion.postgres.type.PgType.JSON;
 import static dev.corrosion.postgres.type.PgType.JSONB;
 import static dev.corrosion.postgres.type.PgType.NUMERIC;
 import static dev.corrosion.postgres.type.PgType.TEXT;
@@ -16,7 +15,6 @@ import static dev.corrosion.postgres.type.PgType.TIME;
 import static dev.corrosion.postgres.type.PgType.TIMESTAMP;
 import static dev.corrosion.postgres.type.PgType.TIMESTAMPTZ;
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
-import static dev.corrosion.postgres.type.PgType.UUID;
 
 import dev.corrosion.postgres.type.PgType;
 import java.util.List;
@@ -99,17 +97,5 @@ final class Types {
             return base(first);
         }
         return widens(first, second) ? second : widens(second, first) ? first : null;
-    }
-
-    /** Returns whether a value may be taken for a type that applications keep in columns declared as TEXT. */
-    static boolean mayHold(Expr text, PgType type) {
-        return base(text.type()) == TEXT
-                && text.contains(Expr.Column.class::isInstance)
-                && (TIMES.contains(type) || type == UUID || type == JSONB || type == JSON);
-    }
-
-    static Expr comparable(Expr value) {
-        Errors.require(value.type() != JSON, "42883", "values of type json cannot be compared; cast them to jsonb");
-        return value;
     }
 }
