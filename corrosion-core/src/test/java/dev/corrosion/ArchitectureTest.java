@@ -36,7 +36,7 @@ class ArchitectureTest {
             .layer("store")
             .definedBy("dev.corrosion.store")
             .layer("records")
-            .definedBy("dev.corrosion.ledger", "dev.corrosion.crdt", "dev.corrosion.protocol")
+            .definedBy("dev.corrosion.ledger", "dev.corrosion.crdt..", "dev.corrosion.protocol")
             .layer("schema")
             .definedBy("dev.corrosion.schema")
             .layer("membership")
@@ -140,6 +140,19 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("runtime", "snapshot", "replication", "tombstones", "security")
             .whereLayer("verify")
             .mayOnlyAccessLayers("runtime", "tombstones", "security");
+
+    @ArchTest
+    static final ArchRule crdtPackagesFormLayers = layeredArchitecture().consideringOnlyDependenciesInLayers()
+            .layer("values").definedBy("dev.corrosion.crdt")
+            .layer("replica").definedBy("dev.corrosion.crdt.replica")
+            .layer("compare").definedBy("dev.corrosion.crdt.compare")
+            .whereLayer("values").mayNotAccessAnyLayer()
+            .whereLayer("replica").mayOnlyAccessLayers("values");
+
+    @ArchTest
+    static final ArchRule messagesAndStateMachinesDoNotUseReplica = noClasses().that()
+            .resideInAnyPackage("dev.corrosion.protocol", "dev.corrosion.membership", "dev.corrosion.broadcast", "dev.corrosion.sync")
+            .should().dependOnClassesThat().resideInAPackage("dev.corrosion.crdt.replica");
 
     @ArchTest
     static final ArchRule packagesHaveNoCycles =

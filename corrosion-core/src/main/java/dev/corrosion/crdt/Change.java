@@ -43,7 +43,7 @@ public record Change(
     }
 
     /** Returns the sentinel that this change of a cell implies. */
-    Change asSentinel() {
+    public Change asSentinel() {
         return new Change(table, pk, SENTINEL, null, cl, dbVersion, site, cl, seq, ts);
     }
 

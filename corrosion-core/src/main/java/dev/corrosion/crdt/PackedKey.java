@@ -66,7 +66,7 @@ public final class PackedKey {
     }
 
     /** Packs values whose texts are bytes, so that text with invalid encoding is preserved. */
-    static byte[] packParts(List<ScanPosition.Part> parts) {
+    public static byte[] packParts(List<ScanPosition.Part> parts) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(16 * parts.size() + 1);
         out.write(parts.size());
         for (ScanPosition.Part part : parts) {
@@ -114,7 +114,7 @@ public final class PackedKey {
      *
      * @throws IllegalArgumentException if the bytes are not exactly one packed key without NULL
      */
-    static List<ScanPosition.Part> parts(byte[] packed) {
+    public static List<ScanPosition.Part> parts(byte[] packed) {
         ByteBuffer in = ByteBuffer.wrap(packed);
         require(in, 1);
         int columns = in.get() & 0xff;

@@ -47,7 +47,7 @@ public record ReplicatedTable(
     }
 
     /** Returns the largest column number plus one. */
-    int width() {
+    public int width() {
         return columnIds.stream().mapToInt(Integer::intValue).max().orElse(-1) + 1;
     }
 

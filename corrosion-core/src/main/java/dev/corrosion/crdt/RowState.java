@@ -54,7 +54,7 @@ public record RowState(
     }
 
     /** Returns a row that does not exist and has no records. */
-    static RowState nothing(RowKey key, List<String> columns) {
+    public static RowState nothing(RowKey key, List<String> columns) {
         return new RowState(
                 key,
                 0,
@@ -65,16 +65,16 @@ public record RowState(
     }
 
     /** Returns whether the row exists according to its records. */
-    boolean lives() {
+    public boolean lives() {
         return cl % 2 == 1;
     }
 
-    boolean isRecorded() {
+    public boolean isRecorded() {
         return cells.stream().anyMatch(cell -> cell.stamp() != null);
     }
 
     /** Returns all records. */
-    List<SiteStamp> stamps() {
+    public List<SiteStamp> stamps() {
         List<SiteStamp> stamps = new ArrayList<>();
         if (sentinel != null) {
             stamps.add(sentinel);

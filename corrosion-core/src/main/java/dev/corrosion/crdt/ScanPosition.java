@@ -27,7 +27,7 @@ public record ScanPosition(long table, List<Part> key) {
         key = List.copyOf(key);
     }
 
-    static ScanPosition before(long table) {
+    public static ScanPosition before(long table) {
         return new ScanPosition(table, List.of());
     }
 }

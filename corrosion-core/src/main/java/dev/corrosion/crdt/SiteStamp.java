@@ -13,12 +13,12 @@ import dev.corrosion.ActorId;
  */
 public record SiteStamp(long colVersion, ActorId site, long version, long seq, String ts) {
 
-    SiteStamp withColVersion(long colVersion) {
+    public SiteStamp withColVersion(long colVersion) {
         return new SiteStamp(colVersion, site, version, seq, ts);
     }
 
     /** Returns the record written together with this one, this many seqs later. */
-    SiteStamp plus(long seqs) {
+    public SiteStamp plus(long seqs) {
         return new SiteStamp(colVersion, site, version, seq + seqs, ts);
     }
 }

@@ -7,24 +7,24 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Helpers for building SQL. */
-final class Sql {
+public final class Sql {
 
     private Sql() {}
 
-    static String list(List<String> parts, Function<String, String> each) {
+    public static String list(List<String> parts, Function<String, String> each) {
         return parts.stream().map(each).collect(Collectors.joining(", "));
     }
 
-    static String names(List<String> names) {
+    public static String names(List<String> names) {
         return list(names, SqlNames::quote);
     }
 
-    static String placeholders(int count) {
+    public static String placeholders(int count) {
         return String.join(", ", Collections.nCopies(count, "?"));
     }
 
     /** Returns {@code "a" = ? AND "b" = ?}. */
-    static String equalTo(List<String> names) {
+    public static String equalTo(List<String> names) {
         return names.stream().map(name -> SqlNames.quote(name) + " = ?").collect(Collectors.joining(" AND "));
     }
 }

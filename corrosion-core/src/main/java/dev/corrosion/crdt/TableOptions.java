@@ -52,7 +52,7 @@ public record TableOptions(
     }
 
     /** Returns the options of the tables that have some. */
-    static Map<String, TableOptions> read(Connection connection) throws SQLException {
+    public static Map<String, TableOptions> read(Connection connection) throws SQLException {
         Map<String, TableOptions> all = new HashMap<>();
         String select = "SELECT name, value FROM __corrosion_meta WHERE name GLOB '" + PREFIX + "*'";
         PlainSql.forEach(connection, select, rows -> {
@@ -67,7 +67,7 @@ public record TableOptions(
     /**
      * Replaces the options of all tables, inside the caller's transaction.
      *
-     * @return the tables whose options have changed; those that are replicated need a {@link SchemaChanges#refresh}
+     * @return the tables whose options have changed; those that are replicated need a {@code SchemaChanges.refresh}
      */
     public static Set<String> store(Connection connection, Map<String, TableOptions> declared) throws SQLException {
         Map<String, TableOptions> before = read(connection);

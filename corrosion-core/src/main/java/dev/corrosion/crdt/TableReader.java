@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the structure of a table from SQLite, and assigns numbers to its columns. */
-final class TableReader {
+public final class TableReader {
 
     /**
      * Affinities with which equal numbers may have different types. INTEGER and NUMERIC convert an integral real to an
@@ -33,7 +33,7 @@ final class TableReader {
      * @param keyPlace position in the primary key, from 1; 0 if it does not belong to it
      * @param defaultValue expression of its DEFAULT
      */
-    record Column(
+    public record Column(
             String name,
             int keyPlace,
             boolean nullable,
@@ -45,12 +45,12 @@ final class TableReader {
      * Reads the current structure of a table. New columns get a number; the numbers of dropped columns are removed, and
      * with them their records.
      */
-    static ReplicatedTable read(Connection connection, long id, String table) throws SQLException {
+    public static ReplicatedTable read(Connection connection, long id, String table) throws SQLException {
         return read(connection, id, table, columns(connection, table), TableOptions.read(connection));
     }
 
     /** Reads a table whose columns and options are already known. */
-    static ReplicatedTable read(
+    public static ReplicatedTable read(
             Connection connection, long id, String table, List<Column> declared, Map<String, TableOptions> options)
             throws SQLException {
         TreeMap<Integer, String> key = new TreeMap<>();
@@ -96,19 +96,19 @@ final class TableReader {
     }
 
     /** Returns the affinities of the key columns, in order. */
-    static List<String> keyAffinities(Connection connection, ReplicatedTable table) throws SQLException {
+    public static List<String> keyAffinities(Connection connection, ReplicatedTable table) throws SQLException {
         Map<String, String> affinities = new HashMap<>();
         columns(connection, table.name()).forEach(column -> affinities.put(column.name(), column.affinity()));
         return table.key().stream().map(affinities::get).toList();
     }
 
     /** Returns the columns in order, without generated ones; empty if the table does not exist. */
-    static List<Column> columns(Connection connection, String table) throws SQLException {
+    public static List<Column> columns(Connection connection, String table) throws SQLException {
         return columnsByTable(connection, table).values().stream().findFirst().orElse(List.of());
     }
 
     /** @param table name of one table; null for all replicated tables, since SQLite reads all of them to find one */
-    static Map<String, List<Column>> columnsByTable(Connection connection, @Nullable String table) throws SQLException {
+    public static Map<String, List<Column>> columnsByTable(Connection connection, @Nullable String table) throws SQLException {
         Map<String, List<Column>> columns = new HashMap<>();
         try (PreparedStatement select = connection.prepareStatement(
                 "SELECT c.name, c.pk, c.\"notnull\", c.type, t.strict, NOT t.wr, c.dflt_value, t.name"

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * Order of values that decides between two writes of a cell: NULL, BLOB, TEXT, REAL, INTEGER, and by value within a
  * type. It differs from SQLite's order: 1 and 1.0 are different, and any INTEGER is larger than any REAL.
  */
-final class ValueOrder {
+public final class ValueOrder {
 
     private ValueOrder() {}
 
-    static int compare(@Nullable Object a, @Nullable Object b) {
+    public static int compare(@Nullable Object a, @Nullable Object b) {
         int rank = rank(a);
         int other = rank(b);
         if (rank != other) {

@@ -22,7 +22,7 @@ import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.WriteSubmitter;

@@ -3,7 +3,7 @@ package dev.corrosion.node;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.crdt.PreviousIdentity;
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.node.antientropy.JoiningMark;

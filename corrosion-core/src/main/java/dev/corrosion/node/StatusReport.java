@@ -3,7 +3,7 @@ package dev.corrosion.node;
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
-import dev.corrosion.crdt.ParkedRows;
+import dev.corrosion.crdt.replica.ParkedRows;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.feature.Software;
 import dev.corrosion.ledger.ActorVersions;

@@ -1,6 +1,6 @@
 package dev.corrosion.protocol;
 
-import dev.corrosion.crdt.IncompleteRow;
+import dev.corrosion.crdt.replica.IncompleteRow;
 import dev.corrosion.crdt.RowKey;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,6 +1,6 @@
 package dev.corrosion.protocol;
 
-import dev.corrosion.crdt.IncompleteRow;
+import dev.corrosion.crdt.replica.IncompleteRow;
 import java.util.List;
 
 /** Asks whether rows are whole although they lack values. Answered by {@link RowsConfirmed}. */

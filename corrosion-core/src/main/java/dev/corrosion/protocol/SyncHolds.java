@@ -1,7 +1,7 @@
 package dev.corrosion.protocol;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.Tombstones.Epoch;
+import dev.corrosion.crdt.replica.Tombstones.Epoch;
 import dev.corrosion.ledger.ActorVersions;
 import java.util.Collections;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.corrosion.protocol;
 
-import dev.corrosion.crdt.KeyRange;
-import dev.corrosion.crdt.RowDigest;
+import dev.corrosion.crdt.compare.KeyRange;
+import dev.corrosion.crdt.compare.RowDigest;
 import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.SiteStamp;

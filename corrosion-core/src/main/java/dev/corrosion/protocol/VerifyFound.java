@@ -1,6 +1,6 @@
 package dev.corrosion.protocol;
 
-import dev.corrosion.crdt.RowDigest;
+import dev.corrosion.crdt.compare.RowDigest;
 import dev.corrosion.crdt.RowKey;
 import dev.corrosion.ledger.Fingerprint;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package dev.corrosion.protocol;
 
-import dev.corrosion.crdt.KeyRange;
+import dev.corrosion.crdt.compare.KeyRange;
 import dev.corrosion.ledger.Fingerprint;
 import java.util.List;
 

@@ -13,7 +13,7 @@ import dev.corrosion.SchemaPlan.RebuildTable;
 import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
-import dev.corrosion.crdt.SchemaChanges;
+import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.PlainSql;

@@ -1,7 +1,7 @@
 package dev.corrosion.schema;
 
 import dev.corrosion.SchemaPlan.Kind;
-import dev.corrosion.crdt.TableRoles;
+import dev.corrosion.crdt.replica.TableRoles;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlTokenizer;

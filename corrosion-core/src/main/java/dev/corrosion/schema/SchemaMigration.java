@@ -5,7 +5,7 @@ import dev.corrosion.SchemaException;
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.crdt.ReplicatedTable;
-import dev.corrosion.crdt.SchemaChanges;
+import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.store.SqlErrors;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.corrosion.schema;
 
 import static dev.corrosion.sql.SqlNames.quote;
 
-import dev.corrosion.crdt.SchemaChanges;
+import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;

@@ -2,7 +2,7 @@ package dev.corrosion.schema;
 
 import static dev.corrosion.sql.SqlNames.quote;
 
-import dev.corrosion.crdt.TableRoles;
+import dev.corrosion.crdt.replica.TableRoles;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.protocol.TableShape.Column;
 import dev.corrosion.sql.SqlNames;

@@ -3,7 +3,7 @@ package dev.corrosion.subscription;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ReplicatedTable;
-import dev.corrosion.crdt.TouchedRows;
+import dev.corrosion.crdt.replica.TouchedRows;
 import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.query.Cause;
 import dev.corrosion.query.ChangedRows;

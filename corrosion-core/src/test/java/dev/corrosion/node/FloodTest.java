@@ -11,7 +11,7 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
-import dev.corrosion.crdt.KeyRange;
+import dev.corrosion.crdt.compare.KeyRange;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.RangeSet;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.crdt.Change;
-import dev.corrosion.crdt.ParkedRows;
+import dev.corrosion.crdt.replica.ParkedRows;
 import dev.corrosion.crdt.ScanPosition;
 import dev.corrosion.crdt.TombstoneBatch;
-import dev.corrosion.crdt.Tombstones;
+import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.protocol.TableShape;

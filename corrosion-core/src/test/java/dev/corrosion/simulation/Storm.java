@@ -1,7 +1,7 @@
 package dev.corrosion.simulation;
 
 import dev.corrosion.Statement;
-import dev.corrosion.crdt.OwnActor;
+import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.node.SimulatedNode;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.WriteResult;
-import dev.corrosion.crdt.OwnActor;
+import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.feature.Software;
 import dev.corrosion.protocol.Changes;
 import dev.corrosion.protocol.VersionId;

@@ -1,7 +1,7 @@
 package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.Tombstones.Epoch;
+import dev.corrosion.crdt.replica.Tombstones.Epoch;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.Ledger;

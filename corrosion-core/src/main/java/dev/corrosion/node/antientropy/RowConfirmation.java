@@ -1,7 +1,7 @@
 package dev.corrosion.node.antientropy;
 
-import dev.corrosion.crdt.IncompleteRow;
-import dev.corrosion.crdt.IncompleteRows;
+import dev.corrosion.crdt.replica.IncompleteRow;
+import dev.corrosion.crdt.replica.IncompleteRows;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.ApplyQueue;

@@ -1,7 +1,7 @@
 package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.node.replication.HoldBackStatus;

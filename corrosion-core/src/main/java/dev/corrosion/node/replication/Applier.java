@@ -4,7 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Timing;
 import dev.corrosion.crdt.MergeException;
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;

@@ -1,7 +1,7 @@
 package dev.corrosion.node.replication;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.IncompleteRow;
+import dev.corrosion.crdt.replica.IncompleteRow;
 import dev.corrosion.ledger.RangeSet;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.corrosion.node.replication;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.IncompleteRows.Evidence;
+import dev.corrosion.crdt.replica.IncompleteRows.Evidence;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.sync.SyncScheduler;

@@ -2,7 +2,7 @@ package dev.corrosion.node.replication;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeActivity;
-import dev.corrosion.crdt.IncompleteRows;
+import dev.corrosion.crdt.replica.IncompleteRows;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.store.PreparedStatements;

@@ -8,7 +8,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.broadcast.Broadcast;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.LocalTransaction;
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.jdbc.RolledBackException;
 import dev.corrosion.jdbc.TransactionRunner;
 import dev.corrosion.memory.Heap;

@@ -1,7 +1,7 @@
 package dev.corrosion.node.replication;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.IncompleteRows;
+import dev.corrosion.crdt.replica.IncompleteRows;
 import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.protocol.Changes;
 import dev.corrosion.protocol.EmptyVersions;

@@ -1,6 +1,6 @@
 package dev.corrosion.node.replication;
 
-import dev.corrosion.crdt.OwnActor;
+import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.store.Database;
 import org.slf4j.Logger;

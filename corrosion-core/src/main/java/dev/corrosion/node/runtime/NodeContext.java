@@ -3,7 +3,7 @@ package dev.corrosion.node.runtime;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.CorrosionOptions.SchemaSource;
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.RangeSet;

@@ -2,10 +2,10 @@ package dev.corrosion.node.snapshot;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions.SchemaSource;
-import dev.corrosion.crdt.OwnActor;
+import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.crdt.PreviousIdentity;
-import dev.corrosion.crdt.Replica;
-import dev.corrosion.crdt.Tombstones;
+import dev.corrosion.crdt.replica.Replica;
+import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.Ledger;

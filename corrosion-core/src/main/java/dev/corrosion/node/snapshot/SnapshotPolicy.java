@@ -1,6 +1,6 @@
 package dev.corrosion.node.snapshot;
 
-import dev.corrosion.crdt.OwnActor;
+import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.ledger.RangeSet;
 import java.util.Collection;
 

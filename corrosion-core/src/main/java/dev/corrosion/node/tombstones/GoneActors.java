@@ -1,7 +1,7 @@
 package dev.corrosion.node.tombstones;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.Tombstones;
+import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.ExpiredEntries;
 import dev.corrosion.ledger.Horizon;

@@ -1,9 +1,9 @@
 package dev.corrosion.node.tombstones;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.Replica;
-import dev.corrosion.crdt.Tombstones;
-import dev.corrosion.crdt.Tombstones.Epoch;
+import dev.corrosion.crdt.replica.Replica;
+import dev.corrosion.crdt.replica.Tombstones;
+import dev.corrosion.crdt.replica.Tombstones.Epoch;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;

@@ -3,7 +3,7 @@ package dev.corrosion.node.tombstones;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.ScanPosition;
 import dev.corrosion.crdt.TombstoneBatch;
-import dev.corrosion.crdt.Tombstones;
+import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.ledger.Horizon;
 import java.sql.SQLException;
 import java.util.Collections;

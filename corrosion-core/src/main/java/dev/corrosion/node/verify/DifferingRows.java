@@ -1,10 +1,10 @@
 package dev.corrosion.node.verify;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.RowComparison;
+import dev.corrosion.crdt.compare.RowComparison;
 import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.RowState;
-import dev.corrosion.crdt.RowView;
+import dev.corrosion.crdt.compare.RowView;
 import dev.corrosion.ledger.ActorVersions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

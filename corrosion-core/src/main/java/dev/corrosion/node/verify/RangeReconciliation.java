@@ -1,11 +1,11 @@
 package dev.corrosion.node.verify;
 
-import dev.corrosion.crdt.ComparedTable;
-import dev.corrosion.crdt.KeyRange;
-import dev.corrosion.crdt.RowDigest;
+import dev.corrosion.crdt.compare.ComparedTable;
+import dev.corrosion.crdt.compare.KeyRange;
+import dev.corrosion.crdt.compare.RowDigest;
 import dev.corrosion.crdt.RowKey;
-import dev.corrosion.crdt.RowPage;
-import dev.corrosion.crdt.RowReader;
+import dev.corrosion.crdt.compare.RowPage;
+import dev.corrosion.crdt.compare.RowReader;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.protocol.ProtocolException;

@@ -1,10 +1,10 @@
 package dev.corrosion.node.verify;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.ComparedTable;
+import dev.corrosion.crdt.compare.ComparedTable;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.RowKey;
-import dev.corrosion.crdt.RowReader;
+import dev.corrosion.crdt.compare.RowReader;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.node.runtime.NodeContext;

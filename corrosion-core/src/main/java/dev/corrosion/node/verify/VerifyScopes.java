@@ -1,6 +1,6 @@
 package dev.corrosion.node.verify;
 
-import dev.corrosion.crdt.ComparedTable;
+import dev.corrosion.crdt.compare.ComparedTable;
 import dev.corrosion.protocol.TableScope;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -3,7 +3,7 @@ package dev.corrosion.node.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.IncompleteRows.Evidence;
+import dev.corrosion.crdt.replica.IncompleteRows.Evidence;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.RangeSet;

@@ -8,7 +8,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.crdt.Change;
-import dev.corrosion.crdt.ChangeReader;
+import dev.corrosion.crdt.replica.ChangeReader;
 import dev.corrosion.store.DatabaseBackup;
 import dev.corrosion.store.Statements;
 import java.nio.file.Path;

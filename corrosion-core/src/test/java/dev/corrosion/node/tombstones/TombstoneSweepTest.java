@@ -3,8 +3,8 @@ package dev.corrosion.node.tombstones;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.Replica;
-import dev.corrosion.crdt.Tombstones;
+import dev.corrosion.crdt.replica.Replica;
+import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.store.Database;
 import java.nio.file.Path;

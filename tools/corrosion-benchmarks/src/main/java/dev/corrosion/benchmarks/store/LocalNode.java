@@ -6,7 +6,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.Synchronous;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.LocalTransaction;
-import dev.corrosion.crdt.Replica;
+import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;

@@ -1,6 +1,0 @@
-package dev.corrosion.crdt;
-
-import dev.corrosion.ledger.Fingerprint;
-
-/** Key and fingerprint of a row, for comparisons. */
-public record RowDigest(RowKey key, Fingerprint fingerprint) {}

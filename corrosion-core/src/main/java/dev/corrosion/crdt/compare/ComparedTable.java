@@ -1,0 +1,151 @@
+package dev.corrosion.crdt.compare;
+
+import dev.corrosion.crdt.TableReader;
+import dev.corrosion.ledger.Fingerprint;
+import dev.corrosion.sql.PlainSql;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replicated table as it is compared between nodes: with the columns that both nodes have with the same declaration.
+ * Values of a column are only comparable if both nodes convert input in the same way and use the same default for
+ * existing rows.
+ */
+public final class ComparedTable {
+
+    /** Column outside the key, with its number in the clock and the hash of its declaration. */
+    private record Column(String name, int id, long declared) {}
+
+    private final long id;
+    private final String name;
+    private final List<String> key;
+    private final long declaredKey;
+    private final List<Column> columns;
+    private final boolean partial;
+
+    private ComparedTable(
+            long id, String name, List<String> key, long declaredKey, List<Column> columns, boolean partial) {
+        this.id = id;
+        this.name = name;
+        this.key = key;
+        this.declaredKey = declaredKey;
+        this.columns = columns;
+        this.partial = partial;
+    }
+
+    /** Returns the table in this snapshot with all its columns, or null if it is not replicated. */
+    public static @Nullable ComparedTable read(Connection connection, String name) throws SQLException {
+        Long id = id(connection, name);
+        List<TableReader.Column> declared = id == null ? List.of() : TableReader.columns(connection, name);
+        if (id == null || declared.isEmpty()) {
+            return null;
+        }
+        List<TableReader.Column> key = declared.stream()
+                .filter(column -> column.keyPlace() > 0)
+                .sorted(Comparator.comparingInt(TableReader.Column::keyPlace))
+                .toList();
+        StringBuilder keyText = new StringBuilder();
+        key.forEach(column -> keyText.append(column.name())
+                .append('\0')
+                .append(column.affinity())
+                .append('\0'));
+        Map<String, Integer> ids = ids(connection, id);
+        List<Column> columns = new ArrayList<>();
+        for (TableReader.Column column : declared) {
+            Integer number = ids.get(column.name());
+            if (column.keyPlace() == 0 && number != null) {
+                String text = column.name() + '\0' + column.affinity() + '\0' + column.defaultValue();
+                columns.add(new Column(column.name(), number, hash(text)));
+            }
+        }
+        columns.sort(Comparator.comparing(Column::name));
+        List<String> names = key.stream().map(TableReader.Column::name).toList();
+        return new ComparedTable(id, name, names, hash(keyText.toString()), columns, false);
+    }
+
+    private static @Nullable Long id(Connection connection, String name) throws SQLException {
+        return PlainSql.numberOrNull(connection, "SELECT id FROM __corrosion_table WHERE name = ?", name);
+    }
+
+    private static Map<String, Integer> ids(Connection connection, long table) throws SQLException {
+        Map<String, Integer> ids = new HashMap<>();
+        PlainSql.forEach(
+                connection,
+                "SELECT name, id FROM __corrosion_column WHERE tbl = ? AND name IS NOT NULL",
+                row -> ids.put(row.getString(1), row.getInt(2)),
+                table);
+        return ids;
+    }
+
+    private static long hash(String text) {
+        return Fingerprint.of(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)))
+                .high();
+    }
+
+    /** Returns the table restricted to these columns, as far as it has them. */
+    public ComparedTable only(Collection<String> names) {
+        TreeSet<String> wanted = new TreeSet<>(names);
+        List<Column> some = columns.stream()
+                .filter(column -> wanted.contains(column.name()))
+                .toList();
+        return new ComparedTable(id, name, key, declaredKey, some, true);
+    }
+
+    /** Returns a hash of the key, the compared columns, and whether those are all. */
+    public long schema() {
+        StringBuilder text = new StringBuilder().append(declaredKey).append(partial);
+        columns.forEach(column -> text.append(' ').append(column.declared()));
+        return hash(text.toString());
+    }
+
+    /** Returns a hash of the key columns. */
+    public long keySchema() {
+        return declaredKey;
+    }
+
+    /** Returns the compared columns with the hashes of their declarations. */
+    public Map<String, Long> declarations() {
+        Map<String, Long> declarations = new LinkedHashMap<>();
+        columns.forEach(column -> declarations.put(column.name(), column.declared()));
+        return declarations;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /**
+     * Returns whether the other node has other columns. Rows are then skipped unless one of the compared columns has a
+     * record: the other node may not have the row if it knows nothing else about it.
+     */
+    boolean isPartial() {
+        return partial;
+    }
+
+    long id() {
+        return id;
+    }
+
+    List<String> key() {
+        return key;
+    }
+
+    public List<String> columns() {
+        return columns.stream().map(Column::name).toList();
+    }
+
+    int columnId(int index) {
+        return columns.get(index).id();
+    }
+}

@@ -1,0 +1,148 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.internal.FileMode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.UUID;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Small file next to the database that records which versions may have been used, whatever happens to the database. It
+ * prevents that a version is used twice after a power failure, and detects an older copy of the database that was put
+ * in its place (rules V7 and V8).
+ *
+ * <p>One line of text, updated in place. Thread-safe.
+ */
+final class ActorFile implements AutoCloseable {
+
+    private static final String SUFFIX = ".actor";
+    private static final int MAX_BYTES = 512;
+    private static final String UNKNOWN = "-";
+    private static final int FIELDS = 6;
+
+    private final FileChannel channel;
+    private Content content;
+
+    /**
+     * @param actor actor whose versions these are
+     * @param inode position of the database in the file system, which a copy does not share; "-" if unsupported
+     * @param reserved no version above this has been used
+     * @param announced no version above this has been announced to others; all up to it are on disk
+     * @param closed whether the database was closed in order, with the announced version as its last
+     */
+    record Content(ActorId actor, String inode, long reserved, long announced, boolean closed) {
+
+        private String text() {
+            String fields = String.join(
+                    " ",
+                    actor.toString(),
+                    inode,
+                    Long.toString(reserved),
+                    Long.toString(announced),
+                    closed ? "closed" : "open");
+            return fields + " " + check(fields) + "\n";
+        }
+
+        private static @Nullable Content parse(String text) {
+            String line = text.lines().findFirst().orElse("");
+            String[] fields = line.split(" ", -1);
+            int end = line.lastIndexOf(' ');
+            if (fields.length != FIELDS || !fields[FIELDS - 1].equals(check(line.substring(0, end)))) {
+                return null;
+            }
+            return new Content(
+                    new ActorId(UUID.fromString(fields[0])),
+                    fields[1],
+                    Long.parseLong(fields[2]),
+                    Long.parseLong(fields[3]),
+                    fields[4].equals("closed"));
+        }
+
+        private static String check(String fields) {
+            CRC32 crc = new CRC32();
+            crc.update(fields.getBytes(StandardCharsets.UTF_8));
+            return Long.toHexString(crc.getValue());
+        }
+    }
+
+    private ActorFile(FileChannel channel, Content content) {
+        this.channel = channel;
+        this.content = content;
+    }
+
+    private static Path beside(Path database) {
+        return database.resolveSibling(database.getFileName() + SUFFIX);
+    }
+
+    /** Reads the file. Returns null if it does not exist or is damaged. */
+    static @Nullable Content read(Path database) throws IOException {
+        Path file = beside(database);
+        if (!Files.exists(file) || Files.size(file) > MAX_BYTES) {
+            return null;
+        }
+        return Content.parse(Files.readString(file));
+    }
+
+    /** Opens the file for a database. The content is on disk when this returns. */
+    static ActorFile open(Path database, Content content) throws IOException {
+        FileChannel channel =
+                FileMode.openPrivate(beside(database), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        ActorFile file = new ActorFile(channel, content);
+        try {
+            file.write(content, true);
+            return file;
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    /** Returns the inode of a file, without the device, whose number may change with a reboot. */
+    static String inode(Path database) throws IOException {
+        Object key = Files.readAttributes(database, BasicFileAttributes.class).fileKey();
+        String text = String.valueOf(key);
+        int from = text.indexOf("ino=");
+        return from < 0 ? UNKNOWN : text.substring(from, text.length() - 1);
+    }
+
+    /** Reserves versions up to this one. On disk when this returns. */
+    synchronized void reserve(long version) throws IOException {
+        write(new Content(content.actor(), content.inode(), version, content.announced(), false), true);
+    }
+
+    /** Records that all versions up to this one are on disk and may be announced to others. */
+    synchronized void announce(long version) throws IOException {
+        if (version > content.announced()) {
+            write(new Content(content.actor(), content.inode(), content.reserved(), version, false), false);
+        }
+    }
+
+    /** Records that the database was closed with this version as its last. */
+    synchronized void closed(long version) throws IOException {
+        write(new Content(content.actor(), content.inode(), version, version, true), true);
+    }
+
+    private void write(Content next, boolean toDisk) throws IOException {
+        ByteBuffer bytes = StandardCharsets.UTF_8.encode(next.text());
+        int length = bytes.remaining();
+        channel.write(bytes, 0);
+        channel.truncate(length);
+        if (toDisk) {
+            channel.force(true);
+        }
+        content = next;
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        channel.close();
+    }
+}

@@ -1,0 +1,191 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.Sql;
+import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlNames;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Clock tables of a replicated table, and the SQL for them.
+ *
+ * <p>Each replicated table has two clock tables, both with a copy of its primary key. The <i>row</i> table has one record for
+ * every row that ever existed: its causal length and one stamp (column version, actor, version, seq, timestamp). The meaning
+ * of the stamp depends on {@code n}:
+ *
+ * <ul>
+ *   <li>{@code n > 0}: it applies to the cells with numbers below n, which were written together: the seq of cell i is that
+ *       of the stamp plus i. If the causal length is above 1, it also applies to the row's sentinel, with the seq before it;
+ *   <li>{@code n = 0}: it applies to the sentinel only: the row is deleted, or all its cells have records of their own;
+ *   <li>{@code n = 0} without a version: it applies to nothing.
+ * </ul>
+ *
+ * <p>The <i>cell</i> table has records only for cells, and for the sentinel under number -1, that differ from this. An
+ * inserted or deleted row thus costs one record however many columns it has, and each later write to a cell one more.
+ */
+public final class ClockTables {
+
+    /** Column number of the sentinel. */
+    public static final int SENTINEL = -1;
+
+    /** Columns of the row table after those of the key. */
+    static final String ROW_COLUMNS = "cl, n, cv, actor, version, seq, ts";
+
+    /** Columns of the cell table after those of the key. */
+    static final String CELL_COLUMNS = "col, cv, actor, version, seq, ts";
+
+    private final ReplicatedTable table;
+    private final Map<String, Integer> ids = new HashMap<>();
+    private final int width;
+    private final String keys;
+
+    /** Selects all records of one row; the columns of cells are null if it has no cell records. */
+    final String selectRow;
+
+    /** Selects one row if there are records of this row. */
+    final String selectKnown;
+
+    final String insertRow;
+    final String updateRow;
+    final String putCell;
+    final String deleteCells;
+
+    ClockTables(ReplicatedTable table) {
+        this.table = table;
+        this.width = table.width();
+        for (int i = 0; i < table.columns().size(); i++) {
+            ids.put(table.columns().get(i), table.columnIds().get(i));
+        }
+        int parts = table.key().size();
+        this.keys = IntStream.range(0, parts).mapToObj(ClockTables::key).collect(Collectors.joining(", "));
+        this.selectRow = "SELECT r.cl, r.n, r.cv, r.actor, r.version, r.seq, r.ts, c.col, c.cv, c.actor, c.version,"
+                + " c.seq, c.ts FROM " + rows() + " r LEFT JOIN " + cells() + " c ON " + sameKeys("c.", "r.")
+                + " WHERE " + isKey("r.");
+        this.selectKnown = "SELECT 1 FROM " + rows() + " WHERE " + isKey("");
+        this.insertRow = "INSERT INTO " + rows() + " (" + ROW_COLUMNS + ", " + keys + ") VALUES ("
+                + Sql.placeholders(7 + parts) + ")";
+        this.updateRow = "UPDATE " + rows() + " SET cl = ?, n = ?, cv = ?, actor = ?, version = ?, seq = ?, ts = ?"
+                + " WHERE " + isKey("");
+        this.putCell = "INSERT OR REPLACE INTO " + cells() + " (" + CELL_COLUMNS + ", " + keys + ") VALUES ("
+                + Sql.placeholders(6 + parts) + ")";
+        this.deleteCells = "DELETE FROM " + cells() + " WHERE " + isKey("");
+    }
+
+    ReplicatedTable table() {
+        return table;
+    }
+
+    /** Returns the largest column number plus one. */
+    int width() {
+        return width;
+    }
+
+    /** Returns the number of a column, or null if the table has no such column outside its key. */
+    @Nullable Integer id(String column) {
+        return ids.get(column);
+    }
+
+    /** Returns whether the number belongs to a column that was dropped. */
+    boolean isVacant(int id) {
+        return !ids.containsValue(id);
+    }
+
+    /** Returns the name of the row table. */
+    String rows() {
+        return rows(table.id());
+    }
+
+    /** Returns the name of the cell table. */
+    String cells() {
+        return cells(table.id());
+    }
+
+    public static String rows(long table) {
+        return InternalTables.PREFIX + table + "_row";
+    }
+
+    public static String cells(long table) {
+        return InternalTables.PREFIX + table + "_cell";
+    }
+
+    /** Returns the key columns of both tables, in order. */
+    String keys() {
+        return keys;
+    }
+
+    public static String key(int index) {
+        return "k" + index;
+    }
+
+    /** Returns the key columns with a prefix such as {@code c.} */
+    String keys(String prefix) {
+        return IntStream.range(0, table.key().size())
+                .mapToObj(i -> prefix + key(i))
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Returns the condition that a clock record and a user row have the same key: {@code r.k0 = NEW."id" AND ...}. */
+    String sameKey(String prefix, String userPrefix) {
+        return IntStream.range(0, table.key().size())
+                .mapToObj(i -> prefix + key(i) + " = " + userPrefix
+                        + SqlNames.quote(table.key().get(i)))
+                .collect(Collectors.joining(" AND "));
+    }
+
+    /** Returns the condition that two clock records have the same key. */
+    String sameKeys(String prefix, String other) {
+        return IntStream.range(0, table.key().size())
+                .mapToObj(i -> prefix + key(i) + " = " + other + key(i))
+                .collect(Collectors.joining(" AND "));
+    }
+
+    /** Returns the condition that a clock record has the key given by parameters. */
+    String isKey(String prefix) {
+        return IntStream.range(0, table.key().size())
+                .mapToObj(i -> prefix + key(i) + " = ?")
+                .collect(Collectors.joining(" AND "));
+    }
+
+    /**
+     * Creates the tables. The columns of the key have the affinity of the originals, for otherwise SQLite would not use
+     * an index to compare the two; the values are compared byte by byte.
+     *
+     * @param affinities of the key's columns
+     */
+    void create(Connection connection, List<String> affinities) throws SQLException {
+        String key = IntStream.range(0, affinities.size())
+                .mapToObj(i -> key(i) + " " + affinities.get(i) + " NOT NULL")
+                .collect(Collectors.joining(", "));
+        String stamp = " cv INTEGER, actor INTEGER, version INTEGER, seq INTEGER, ts, ";
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("CREATE TABLE " + rows() + " (" + key + ", cl INTEGER NOT NULL, n INTEGER NOT NULL,"
+                    + stamp + "PRIMARY KEY (" + keys + ")) WITHOUT ROWID");
+            statement.execute("CREATE TABLE " + cells() + " (" + key + ", col INTEGER NOT NULL," + stamp
+                    + "PRIMARY KEY (" + keys + ", col)) WITHOUT ROWID");
+            statement.execute("CREATE INDEX " + rows() + "_version ON " + rows() + " (actor, version, seq)");
+            statement.execute("CREATE INDEX " + cells() + "_version ON " + cells() + " (actor, version, seq)");
+        }
+    }
+
+    /** Condition for tombstones in the row table. */
+    static final String IS_TOMBSTONE = "n = 0 AND cl % 2 = 0 AND actor IS NOT NULL";
+
+    /** Drops an index of tombstones that earlier versions maintained, at the cost of a write per deletion. */
+    static void dropTombstoneIndex(Connection connection, long table) throws SQLException {
+        PlainSql.execute(connection, "DROP INDEX IF EXISTS " + rows(table) + "_tombstone");
+    }
+
+    /** Drops the tables. */
+    static void drop(Connection connection, long table) throws SQLException {
+        PlainSql.execute(connection, "DROP TABLE IF EXISTS " + cells(table));
+        PlainSql.execute(connection, "DROP TABLE IF EXISTS " + rows(table));
+    }
+}

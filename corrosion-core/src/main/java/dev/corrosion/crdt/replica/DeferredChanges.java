@@ -1,0 +1,140 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.ValueOrder;
+import dev.corrosion.ActorId;
+import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.PreparedStatements;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+
+/**
+ * Changes of tables and columns that this database does not have, because other nodes have another schema. They are
+ * stored and forwarded until the schema arrives, and then merged (rule A2). Of several changes of a cell only the
+ * winner is stored.
+ */
+final class DeferredChanges {
+
+    /** Columns have the same names as in a {@link ClockTables} where they correspond. */
+    static final String TABLE = InternalTables.PREFIX + "parked";
+
+    private static final String COLUMNS = "tbl, pk, cid, val, cv, version, actor, cl, seq, ts";
+    private static final String SELECT = "SELECT " + COLUMNS
+            + ", (SELECT a.actor FROM __corrosion_actor a WHERE a.id = p.actor) FROM " + TABLE + " p";
+
+    private DeferredChanges() {}
+
+    static List<String> create() {
+        return List.of(
+                "CREATE TABLE IF NOT EXISTS " + TABLE + " (tbl TEXT NOT NULL, pk BLOB NOT NULL, cid TEXT NOT NULL, val,"
+                        + " cv INTEGER NOT NULL, version INTEGER NOT NULL, actor INTEGER NOT NULL, cl INTEGER NOT NULL,"
+                        + " seq INTEGER NOT NULL, ts TEXT NOT NULL, PRIMARY KEY (tbl, pk, cid)) WITHOUT ROWID",
+                "CREATE INDEX IF NOT EXISTS " + TABLE + "_version ON " + TABLE + " (actor, version, seq)",
+                "CREATE TABLE IF NOT EXISTS " + ParkedRows.UNFIT
+                        + " (tbl TEXT NOT NULL, pk BLOB NOT NULL, PRIMARY KEY (tbl, pk)) WITHOUT ROWID");
+    }
+
+    /** Stores the change unless a winning one is already stored. Returns whether it was stored. */
+    static boolean keep(PreparedStatements statements, Actors actors, Change change) throws SQLException {
+        if (isBuried(statements, change)) {
+            return false;
+        }
+        String cell = SELECT + " WHERE tbl = ? AND pk = ? AND cid = ?";
+        try (ResultSet row = statements.query(cell, change.table(), change.pk(), change.cid())) {
+            if (row.next() && !wins(change, read(row))) {
+                return false;
+            }
+        }
+        PreparedStatement put = statements.get(
+                "INSERT OR REPLACE INTO " + TABLE + " (" + COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
+        put.setString(1, change.table());
+        put.setBytes(2, change.pk());
+        put.setString(3, change.cid());
+        SqlValues.bind(put, 4, change.val());
+        put.setLong(5, change.colVersion());
+        put.setLong(6, change.dbVersion());
+        put.setLong(7, actors.number(change.site()));
+        put.setLong(8, change.cl());
+        put.setLong(9, change.seq());
+        put.setString(10, change.ts());
+        put.executeUpdate();
+        if (change.isSentinel()) {
+            bury(statements, change);
+        }
+        return true;
+    }
+
+    /** Returns whether a later life or the deletion of the row is stored. */
+    private static boolean isBuried(PreparedStatements statements, Change change) throws SQLException {
+        String select =
+                "SELECT 1 FROM " + TABLE + " WHERE tbl = ? AND pk = ? AND cid = '" + Change.SENTINEL + "' AND cl > ?";
+        return statements.exists(select, change.table(), change.pk(), change.cl());
+    }
+
+    private static void bury(PreparedStatements statements, Change sentinel) throws SQLException {
+        String delete = "DELETE FROM " + TABLE + " WHERE tbl = ? AND pk = ? AND cl < ?";
+        statements.update(delete, sentinel.table(), sentinel.pk(), sentinel.cl());
+    }
+
+    private static boolean wins(Change change, Change kept) {
+        if (change.cl() != kept.cl()) {
+            return change.cl() > kept.cl();
+        }
+        if (change.colVersion() != kept.colVersion()) {
+            return change.colVersion() > kept.colVersion();
+        }
+        int order = ValueOrder.compare(change.val(), kept.val());
+        return order > 0 || (order == 0 && change.site().compareTo(kept.site()) > 0);
+    }
+
+    /** Selects the stored changes of one version in the order of their seqs; see {@link #read}. */
+    static ResultSet ofVersion(PreparedStatements statements, long actor, long version, long fromSeq)
+            throws SQLException {
+        String select =
+                SELECT + " INDEXED BY " + TABLE + "_version WHERE actor = ? AND version = ? AND seq >= ? ORDER BY seq";
+        return statements.query(select, actor, version, fromSeq);
+    }
+
+    /** Returns the seq of a row of {@link #ofVersion}. */
+    static long seq(ResultSet row) throws SQLException {
+        return row.getLong(9);
+    }
+
+    static Change read(ResultSet row) throws SQLException {
+        return new Change(
+                row.getString(1),
+                row.getBytes(2),
+                row.getString(3),
+                SqlValues.read(row, 4),
+                row.getLong(5),
+                row.getLong(6),
+                ActorId.of(row.getBytes(11)),
+                row.getLong(8),
+                row.getLong(9),
+                row.getString(10));
+    }
+
+    /** Returns the stored changes of the next row after this key; empty if there is none. */
+    static List<Change> next(PreparedStatements statements, String table, byte[] afterKey) throws SQLException {
+        String select = SELECT + " WHERE tbl = ?1 AND pk = (SELECT min(n.pk) FROM " + TABLE
+                + " n WHERE n.tbl = ?1 AND n.pk > ?2) ORDER BY cid";
+        return statements.list(select, DeferredChanges::read, table, afterKey);
+    }
+
+    /** Returns the stored changes of one row. */
+    static List<Change> ofRow(PreparedStatements statements, String table, byte[] key) throws SQLException {
+        return statements.list(SELECT + " WHERE tbl = ? AND pk = ? ORDER BY cid", DeferredChanges::read, table, key);
+    }
+
+    /** Returns whether changes of this table are stored. */
+    static boolean exist(PreparedStatements statements, String table) throws SQLException {
+        return statements.exists("SELECT 1 FROM " + TABLE + " WHERE tbl = ? LIMIT 1", table);
+    }
+
+    static void remove(PreparedStatements statements, Change change) throws SQLException {
+        String delete = "DELETE FROM " + TABLE + " WHERE tbl = ? AND pk = ? AND cid = ?";
+        statements.update(delete, change.table(), change.pk(), change.cid());
+    }
+}

@@ -1,0 +1,130 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.crdt.PreviousIdentity;
+import dev.corrosion.ActorId;
+import dev.corrosion.sql.PlainSql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Current and previous identity of the database. Both are stored in the file, so that a crash between the change of
+ * identity and the moment when the node has recorded it loses nothing.
+ *
+ * @param actorId current actor
+ * @param number its number among the actors
+ * @param previous previous actor, until {@link #forgetPrevious} is called
+ */
+record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previous) {
+
+    /** Names in {@code __corrosion_meta}. */
+    private static final String SELF = "self";
+
+    static final String VERSION = "version";
+
+    private static final String RENEW = "renew";
+    private static final String PREVIOUS_ACTOR = "previous_actor";
+    private static final String PREVIOUS_VERSION = "previous_version";
+
+    /** Returns the identity of the database, or null if it has none yet. */
+    static @Nullable ActorId current(Connection connection) throws SQLException {
+        Long self = InternalTables.meta(connection, SELF);
+        return self == null ? null : actor(connection, self);
+    }
+
+    /**
+     * Returns the last version of this actor that the database shows: from a surviving record, or from the note that is
+     * written when there may be no record.
+     */
+    static long lastVersion(Connection connection) throws SQLException {
+        Long noted = InternalTables.meta(connection, VERSION);
+        long last = noted == null ? 0 : noted;
+        for (long table : PlainSql.list(connection, "SELECT id FROM __corrosion_table", row -> row.getLong(1))) {
+            for (String clock : List.of(ClockTables.rows(table), ClockTables.cells(table))) {
+                String select = "SELECT max(version) FROM " + clock
+                        + " WHERE actor = (SELECT value FROM __corrosion_meta WHERE name = ?)";
+                last = Math.max(last, PlainSql.number(connection, select, SELF));
+            }
+        }
+        return last;
+    }
+
+    /**
+     * Loads the identity, or creates it if it is missing or a new one was requested; inside the caller's transaction.
+     */
+    static Identity prepare(Connection connection, Supplier<ActorId> newActor) throws SQLException {
+        Long self = InternalTables.meta(connection, SELF);
+        if (self != null && InternalTables.meta(connection, RENEW) != null) {
+            retire(connection, self);
+            self = null;
+        }
+        if (self == null) {
+            self = insert(connection, newActor.get());
+            InternalTables.putMeta(connection, SELF, self);
+        }
+        Long number = InternalTables.meta(connection, PREVIOUS_ACTOR);
+        Long version = InternalTables.meta(connection, PREVIOUS_VERSION);
+        PreviousIdentity previous =
+                number == null || version == null ? null : new PreviousIdentity(actor(connection, number), version);
+        return new Identity(actor(connection, self), self, previous);
+    }
+
+    /**
+     * Turns a copy of another node's database into the database of an actor that may already occur in it.
+     *
+     * @param version last version of the actor
+     * @return the previous owner, and which of its versions the copy contains
+     */
+    static PreviousIdentity assume(Connection connection, ActorId actor, long version) throws SQLException {
+        Long self = InternalTables.meta(connection, SELF);
+        if (self == null) {
+            throw new SQLException("the database has no identity");
+        }
+        PreviousIdentity previous = new PreviousIdentity(actor(connection, self), lastVersion(connection));
+        PlainSql.update(
+                connection, "INSERT INTO __corrosion_actor (actor) VALUES (?) ON CONFLICT DO NOTHING", actor.bytes());
+        PlainSql.execute(
+                connection,
+                "DELETE FROM __corrosion_meta WHERE name IN ('" + RENEW + "', '" + PREVIOUS_ACTOR + "', '"
+                        + PREVIOUS_VERSION + "')");
+        long number = PlainSql.number(connection, "SELECT id FROM __corrosion_actor WHERE actor = ?", actor.bytes());
+        InternalTables.putMeta(connection, SELF, number);
+        InternalTables.putMeta(connection, VERSION, version);
+        return previous;
+    }
+
+    /** Requests a new identity for the next {@link #prepare}. */
+    static void renew(Connection connection) throws SQLException {
+        InternalTables.putMeta(connection, RENEW, 1);
+    }
+
+    static void forgetPrevious(Connection connection) throws SQLException {
+        PlainSql.execute(
+                connection,
+                "DELETE FROM __corrosion_meta WHERE name IN ('" + PREVIOUS_ACTOR + "', '" + PREVIOUS_VERSION + "')");
+    }
+
+    /** Turns the actor into a remote one. Its changes keep its name. */
+    private static void retire(Connection connection, long self) throws SQLException {
+        InternalTables.putMeta(connection, PREVIOUS_ACTOR, self);
+        InternalTables.putMeta(connection, PREVIOUS_VERSION, lastVersion(connection));
+        InternalTables.putMeta(connection, VERSION, 0);
+        PlainSql.execute(connection, "DELETE FROM __corrosion_meta WHERE name = '" + RENEW + "'");
+    }
+
+    private static long insert(Connection connection, ActorId actor) throws SQLException {
+        return PlainSql.number(
+                connection,
+                "INSERT INTO __corrosion_actor (id, actor) SELECT coalesce(max(id) + 1, 0), ? FROM __corrosion_actor"
+                        + " RETURNING id",
+                actor.bytes());
+    }
+
+    private static ActorId actor(Connection connection, long number) throws SQLException {
+        String select = "SELECT actor FROM __corrosion_actor WHERE id = ?";
+        return PlainSql.list(connection, select, row -> ActorId.of(row.getBytes(1)), number)
+                .get(0);
+    }
+}

@@ -1,0 +1,75 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.CorrosionException;
+import dev.corrosion.sql.PlainSql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tables with the replication state, except for the clock tables ({@link ClockTables}).
+ *
+ * <ul>
+ *   <li>{@code __corrosion_meta}: format of these tables, last version of this actor, and the values of {@link Identity};
+ *   <li>{@code __corrosion_actor}: short numbers of actors;
+ *   <li>{@code __corrosion_table}: replicated tables;
+ *   <li>{@code __corrosion_column}: short numbers of their columns outside the key, without a name if the column was dropped;
+ *   <li>{@code __corrosion_parked}: see {@link DeferredChanges}.
+ * </ul>
+ */
+final class InternalTables {
+
+    /** Prefix of all internal tables and triggers. */
+    static final String PREFIX = "__corrosion_";
+
+    /** Incremented when the tables change in a way that older code would misread. */
+    private static final long FORMAT = 2;
+
+    private static final List<String> CREATE = List.of(
+            "CREATE TABLE IF NOT EXISTS __corrosion_meta (name TEXT PRIMARY KEY NOT NULL, value INTEGER NOT NULL)"
+                    + " WITHOUT ROWID",
+            "CREATE TABLE IF NOT EXISTS __corrosion_actor (id INTEGER PRIMARY KEY, actor BLOB NOT NULL UNIQUE)",
+            "CREATE TABLE IF NOT EXISTS __corrosion_table (id INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE)",
+            "CREATE TABLE IF NOT EXISTS __corrosion_column (tbl INTEGER NOT NULL, id INTEGER NOT NULL,"
+                    + " name TEXT, PRIMARY KEY (tbl, id)) WITHOUT ROWID");
+
+    private InternalTables() {}
+
+    /** Creates missing tables, inside the caller's transaction. */
+    static void prepare(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            for (String sql : CREATE) {
+                statement.execute(sql);
+            }
+            statement.execute(IncompleteRows.CREATE);
+            for (String sql : DeferredChanges.create()) {
+                statement.execute(sql);
+            }
+            statement.execute("INSERT INTO __corrosion_meta (name, value) VALUES ('format', " + FORMAT
+                    + "), ('version', 0) ON CONFLICT DO NOTHING");
+        }
+        Long format = meta(connection, "format");
+        if (format == null || format != FORMAT) {
+            throw new CorrosionException("the database has format " + format + " of the replication state, this is"
+                    + " format " + FORMAT + ": "
+                    + (format != null && format > FORMAT
+                            ? "a newer version of Corrosion has opened it; use that version or a later one"
+                            : "it was created by a preview of Corrosion; start with a new file, which the other nodes"
+                                    + " will fill"));
+        }
+        Tombstones.prepare(connection);
+    }
+
+    /** Returns the number stored under a name, or null. */
+    static @Nullable Long meta(Connection connection, String name) throws SQLException {
+        return PlainSql.numberOrNull(connection, "SELECT value FROM __corrosion_meta WHERE name = ?", name);
+    }
+
+    static void putMeta(Connection connection, String name, long value) throws SQLException {
+        String put = "INSERT INTO __corrosion_meta (name, value) VALUES (?, ?)"
+                + " ON CONFLICT DO UPDATE SET value = excluded.value";
+        PlainSql.update(connection, put, name, value);
+    }
+}

@@ -1,0 +1,206 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.CorrosionException;
+import dev.corrosion.sql.UnicodeText;
+import dev.corrosion.store.Database;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoField;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.Function;
+import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteLimits;
+
+/**
+ * The running local transaction, and the SQL functions through which the triggers read its version, seq and timestamp.
+ * Writer thread only.
+ */
+final class LocalWrites {
+
+    /** Timestamp of rows that existed before their table was replicated. */
+    static final String NO_TIMESTAMP = "0";
+
+    /**
+     * Largest row that may be written. A change is sent in one piece, so its value and the key of its row must fit into
+     * a message; the rest is reserved for what SQLite itself adds to a row.
+     */
+    private static final int MAX_ROW_BYTES = Database.MAX_VALUE_BYTES + (64 << 10);
+
+    /** SQL function that is true, and lets the further writes of its transaction count as old ones (W5). */
+    private static final String BACKDATE = "corrosion_backdate";
+
+    private final ReplicatedTables catalog;
+    private final Set<Long> tables = new HashSet<>();
+    private @Nullable SQLiteConnection limits;
+    private boolean active;
+    private boolean merging;
+    private Timestamp ts = Timestamp.of(NO_TIMESTAMP);
+    private long micros;
+    private long lastTable = -1;
+    private long version;
+    private long seq;
+
+    LocalWrites(ReplicatedTables catalog) {
+        this.catalog = catalog;
+    }
+
+    void register(Connection connection) throws SQLException {
+        limits = (SQLiteConnection) connection;
+        int perStatement = Function.FLAG_DETERMINISTIC;
+        Function.create(connection, Triggers.RECORDING, function(f -> f.number(recording())), 0, 0);
+        Function.create(connection, Triggers.RECORDING, function(f -> f.number(recording(f))), 3, 0);
+        Function.create(connection, Triggers.VERSION, function(f -> f.number(version)), 0, perStatement);
+        Function.create(connection, Triggers.NOW, function(f -> f.number(micros)), 0, perStatement);
+        Function.create(connection, BACKDATE, function(this::backdate), 0, 0);
+        Function.create(connection, Triggers.TS, function(f -> f.timestamp(ts)), 0, perStatement);
+        Function.create(connection, Triggers.SEQ, function(f -> f.number(nextSeq(f.argument(0), f.argument(1)))), 2, 0);
+    }
+
+    /** Begins a transaction whose timestamp is the time in milliseconds since 1970, in decimal. */
+    void begin(Instant now, long version) {
+        begin(Long.toString(now.toEpochMilli()), version);
+        this.micros = TimeUnit.SECONDS.toMicros(now.getEpochSecond()) + now.get(ChronoField.MICRO_OF_SECOND);
+    }
+
+    /** @param version version that the transaction becomes if it records something */
+    void begin(String ts, long version) {
+        this.micros = 0;
+        limit(MAX_ROW_BYTES);
+        this.active = true;
+        this.ts = Timestamp.of(ts);
+        this.version = version;
+        this.seq = 0;
+        this.lastTable = -1;
+        tables.clear();
+    }
+
+    void end() {
+        if (active) {
+            limit(Database.MAX_ROW_BYTES);
+        }
+        active = false;
+        merging = false;
+    }
+
+    private void limit(int bytes) {
+        try {
+            Objects.requireNonNull(limits).setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, bytes);
+        } catch (SQLException e) {
+            throw new CorrosionException("the connection is not open: " + e, e);
+        }
+    }
+
+    void merging(boolean merging) {
+        this.merging = merging;
+    }
+
+    boolean isActive() {
+        return active;
+    }
+
+    long version() {
+        return version;
+    }
+
+    /** Returns whether a seq was assigned, even if its use was rolled back since. */
+    boolean recorded() {
+        return seq > 0;
+    }
+
+    /** Returns the number of assigned seqs. */
+    long seqs() {
+        return seq;
+    }
+
+    Set<Long> tables() {
+        return tables;
+    }
+
+    private void backdate(Call call) throws SQLException {
+        micros = 0;
+        call.number(1);
+    }
+
+    private long recording() throws SQLException {
+        if (merging) {
+            return 0;
+        }
+        if (!active) {
+            throw new SQLException("a replicated table can only be written in a transaction of the node");
+        }
+        return 1;
+    }
+
+    /** Checks the written texts, too. */
+    private long recording(Call texts) throws SQLException {
+        long recording = recording();
+        if (recording == 1) {
+            byte[] bytes = texts.bytes(0);
+            if (!UnicodeText.isValid(bytes)) {
+                throw new SQLException(
+                        WrittenText.problem(bytes, catalog.get(texts.argument(1)), (int) texts.argument(2)));
+            }
+        }
+        return recording;
+    }
+
+    private long nextSeq(long table, long count) {
+        if (table != lastTable) {
+            tables.add(table);
+            lastTable = table;
+        }
+        long first = seq;
+        seq += count;
+        return first;
+    }
+
+    private static Function function(Body body) {
+        return new Call(body);
+    }
+
+    private interface Body {
+        void run(Call call) throws SQLException;
+    }
+
+    /** Adapts a lambda to a function of SQLite. */
+    private static final class Call extends Function {
+
+        private final Body body;
+
+        Call(Body body) {
+            this.body = body;
+        }
+
+        @Override
+        protected void xFunc() throws SQLException {
+            body.run(this);
+        }
+
+        void number(long value) throws SQLException {
+            result(value);
+        }
+
+        void timestamp(Timestamp ts) throws SQLException {
+            if (ts.number() != null) {
+                result(ts.number());
+            } else {
+                result(ts.text());
+            }
+        }
+
+        long argument(int index) throws SQLException {
+            return value_long(index);
+        }
+
+        /** The driver returns null for an empty text. */
+        byte[] bytes(int index) throws SQLException {
+            byte[] bytes = value_blob(index);
+            return bytes == null ? new byte[0] : bytes;
+        }
+    }
+}

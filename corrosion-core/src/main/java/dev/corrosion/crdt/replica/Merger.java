@@ -1,0 +1,193 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.MergeException;
+import dev.corrosion.crdt.MergeResult;
+import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.ActorId;
+import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.SqlErrors;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A single merge. Applies the changes in order, and consecutive changes of the same row together. */
+final class Merger {
+
+    private final PreparedStatements statements;
+    private final ReplicatedTables catalog;
+    private final ActorId self;
+    private final long ownVersion;
+    private final Actors actors;
+    private final Set<String> tables = new HashSet<>();
+    private final List<Boolean> impact = new ArrayList<>();
+
+    private final List<Change> ofUnknownColumns = new ArrayList<>();
+    private final boolean whole;
+    private boolean ownReplaced;
+    private @Nullable RowMerge row;
+    private @Nullable Change first;
+
+    /**
+     * @param ownVersion last version of this actor in the running transaction
+     * @param whole whether the changes are complete versions: then those of unknown tables and columns are stored (A2),
+     *     and a row that exists again keeps nothing of its earlier life (D9)
+     */
+    Merger(
+            PreparedStatements statements,
+            ReplicatedTables catalog,
+            Actors actors,
+            ActorId self,
+            long ownVersion,
+            boolean whole) {
+        this.statements = statements;
+        this.catalog = catalog;
+        this.self = self;
+        this.ownVersion = ownVersion;
+        this.actors = actors;
+        this.whole = whole;
+    }
+
+    void apply(Change change) throws SQLException {
+        if (change.site().equals(self) && change.dbVersion() > ownVersion) {
+            throw new MergeException(
+                    "version " + change.dbVersion() + " of this actor was received from another node, but"
+                            + " the last one here is " + ownVersion
+                            + ": was the database restored from an older copy?",
+                    null);
+        }
+        try {
+            if (whole && hasOtherKey(change)) {
+                impact.add(ParkedRows.parkUnfit(statements, actors, change));
+                return;
+            }
+            if (whole && isUnknown(change)) {
+                impact.add(DeferredChanges.keep(statements, actors, change));
+                if (catalog.writable(statements, change.table()) != null) {
+                    ofUnknownColumns.add(change);
+                }
+                return;
+            }
+            impact.add(rowOf(change).apply(change));
+        } catch (SQLException e) {
+            throw rejected(change, e);
+        }
+    }
+
+    /** Rule A3. */
+    private boolean hasOtherKey(Change change) throws SQLException {
+        UserTable table = isOfCurrentRow(change) ? null : catalog.writable(statements, change.table());
+        return table != null && table.changes().hasOtherKey(change.pk());
+    }
+
+    private boolean isOfCurrentRow(Change change) {
+        return first != null && first.table().equals(change.table()) && Arrays.equals(first.pk(), change.pk());
+    }
+
+    /** Returns whether the change belongs to a table or column that this database may still get. */
+    private boolean isUnknown(Change change) throws SQLException {
+        UserTable table = catalog.writable(statements, change.table());
+        if (table == null) {
+            return true;
+        }
+        return !change.isSentinel()
+                && change.cl() % 2 == 1
+                && table.clock().id(change.cid()) == null
+                && !table.key().contains(change.cid());
+    }
+
+    MergeResult finish() throws SQLException {
+        // An insert has no sentinel (L1), and its row exists even if this table has none of its columns.
+        for (Change change : ofUnknownColumns) {
+            rowOf(change).apply(change.asSentinel());
+        }
+        writeRow();
+        return new MergeResult(impact, tables);
+    }
+
+    /** Returns whether records of this actor were replaced, so that its last version may not occur any more. */
+    boolean hasReplacedOwn() {
+        return ownReplaced;
+    }
+
+    private RowMerge rowOf(Change change) throws SQLException {
+        if (row != null && isOfCurrentRow(change)) {
+            return row;
+        }
+        writeRow();
+        UserTable table = catalog.writable(statements, change.table());
+        if (table == null) {
+            throw new MergeException(
+                    "there is no replicated table " + change.table() + " here; does another node have a newer schema?",
+                    null);
+        }
+        List<@Nullable Object> key = key(change, table);
+        boolean isNew = change.cl() == 1 && change.colVersion() == 1; // unless two nodes inserted the same row
+        row = new RowMerge(statements, actors, table, key, whole, !isNew);
+        first = change;
+        return row;
+    }
+
+    private static List<@Nullable Object> key(Change change, UserTable table) {
+        List<@Nullable Object> key;
+        try {
+            key = PackedKey.unpack(change.pk());
+        } catch (IllegalArgumentException e) {
+            throw new MergeException(
+                    "a change of the table " + table.name() + " has no usable key: " + e.getMessage(), e);
+        }
+        if (key.size() != table.key().size() || key.contains(null)) {
+            throw new MergeException(
+                    "a change of the table " + table.name() + " has the key " + key + ", which does not fit "
+                            + table.key(),
+                    null);
+        }
+        for (int i = 0; i < key.size(); i++) {
+            String column = table.key().get(i);
+            if (key.get(i) instanceof Double real && table.isUntyped(column) && equalsAnInteger(real)) {
+                throw new MergeException(Triggers.equalKeyMessage(table.name(), column), null); // D1
+            }
+        }
+        return key;
+    }
+
+    private static boolean equalsAnInteger(double real) {
+        return real == (double) (long) real && Math.abs(real) < 0x1p63;
+    }
+
+    private void writeRow() throws SQLException {
+        RowMerge done = row;
+        Change of = first;
+        row = null;
+        first = null;
+        if (done == null || of == null) {
+            return;
+        }
+        try {
+            ownReplaced |= done.replaces(actors.number(self));
+            if (done.write()) {
+                tables.add(of.table());
+            }
+        } catch (SQLException e) {
+            throw rejected(of, e);
+        }
+    }
+
+    /** Distinguishes errors in the data from errors of the disk: only the latter may succeed when retried. */
+    private static SQLException rejected(Change change, SQLException e) throws MergeException {
+        if (isFaultOfTheData(e)) {
+            throw new MergeException(
+                    "the table " + change.table() + " does not take " + change + ": " + SqlErrors.reason(e), e);
+        }
+        return e;
+    }
+
+    static boolean isFaultOfTheData(SQLException e) {
+        int code = SqlErrors.code(e);
+        return code == SqlErrors.CONSTRAINT || code == SqlErrors.MISMATCH || code == SqlErrors.TOO_BIG;
+    }
+}

@@ -1,0 +1,157 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.MergeException;
+import dev.corrosion.crdt.MergeResult;
+import dev.corrosion.crdt.RowState;
+import dev.corrosion.store.PreparedStatements;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+
+/** Writes what other nodes have written into the tables. On the writer thread. */
+public final class Merges {
+
+    private final WriterConnection writer;
+    private final ReplicatedTables catalog;
+    private final LocalWrites local;
+    private final Versions versions;
+    private final OwnActor own;
+
+    Merges(WriterConnection writer, ReplicatedTables catalog, LocalWrites local, Versions versions, OwnActor own) {
+        this.writer = writer;
+        this.catalog = catalog;
+        this.local = local;
+        this.versions = versions;
+        this.own = own;
+    }
+
+    /**
+     * Merges changes in the given order, inside the caller's transaction.
+     *
+     * @throws MergeException if a change is rejected; then none was merged, and the transaction may continue
+     * @throws SQLException if SQLite fails; the transaction must be rolled back
+     */
+    public MergeResult merge(Connection connection, List<Change> changes) throws SQLException {
+        return atomically(
+                writer.statements(connection), changes, all -> apply(writer.statements(), all, false, versions.last()));
+    }
+
+    /**
+     * Merges complete versions, or all that is left of them, as nodes send them. Changes of tables and columns that
+     * this database does not have are stored and merged when {@link SchemaChanges} adds them (rule A2); a
+     * row that exists again keeps nothing of its earlier life (rule D9).
+     */
+    public MergeResult mergeVersions(Connection connection, List<Change> changes) throws SQLException {
+        return atomically(writer.statements(connection), changes, all -> applyVersions(connection, all));
+    }
+
+    /** Merges versions read from another database. Rows that are incomplete there stay so (rule R6). */
+    public MergeResult mergeVersions(Connection connection, Connection source, List<Change> changes)
+            throws SQLException {
+        return atomically(
+                writer.statements(connection),
+                changes,
+                all -> applyVersions(connection, incompleteRows(connection).admitFrom(source, all)));
+    }
+
+    /**
+     * Merges complete versions like {@link #mergeVersions}, but without a savepoint, for which SQLite would copy each
+     * page before it changes.
+     *
+     * @throws MergeException if a change is rejected; the transaction must be rolled back
+     */
+    public MergeResult applyVersions(Connection connection, List<Change> changes) throws SQLException {
+        Set<String> contested = catalog.roles(writer.statements()).contested();
+        if (!contested.isEmpty() && changes.stream().anyMatch(change -> contested.contains(change.table()))) {
+            return parked(versions.last()).mergeContested(changes, contested);
+        }
+        return apply(writer.statements(connection), changes, true, versions.last());
+    }
+
+    /**
+     * Repairs a row, inside the caller's transaction, without creating or learning a version. For copies that differ
+     * although both nodes have the same versions.
+     *
+     * @param from row as {@code RowReader} returns it in this transaction
+     * @param to row as {@code RowComparison.merged} returns it
+     * @throws MergeException if the table rejects it; then nothing was changed, and the transaction may continue
+     */
+    public void repair(Connection connection, String table, RowState from, RowState to) throws SQLException {
+        PreparedStatements prepared = writer.statements(connection);
+        UserTable writable = catalog.writable(prepared, table);
+        if (writable == null) {
+            throw new MergeException("there is no replicated table " + table + " here", null);
+        }
+        prepared.get("SAVEPOINT __corrosion_repair").execute();
+        local.merging(true);
+        try {
+            new RowRepair(prepared, writer.actors(), writable, to.key()).change(from, to);
+            own.noteVersion();
+        } catch (SQLException | IllegalArgumentException e) {
+            writer.actors().forget();
+            prepared.get("ROLLBACK TO __corrosion_repair").execute();
+            prepared.get("RELEASE __corrosion_repair").execute();
+            if (e instanceof SQLException sql && !Merger.isFaultOfTheData(sql)) {
+                throw sql;
+            }
+            throw new MergeException("the table " + table + " rejects a row: " + e.getMessage(), e);
+        } finally {
+            local.merging(false);
+        }
+        prepared.get("RELEASE __corrosion_repair").execute();
+    }
+
+    /** Forgets the cached numbers of actors, after the caller has rolled back to a savepoint of its own. */
+    public void mergeUndone() {
+        writer.actors().forget();
+    }
+
+    /** Returns the rows that are not whole yet, for one transaction of the writer thread. */
+    public IncompleteRows incompleteRows(Connection connection) throws SQLException {
+        return new IncompleteRows(writer.statements(connection), catalog, writer.actors());
+    }
+
+    ParkedRows parked(long ownVersion) {
+        return new ParkedRows(
+                writer.statements(),
+                catalog,
+                writer.actors(),
+                row -> atomically(writer.statements(), row, all -> apply(writer.statements(), all, true, ownVersion)));
+    }
+
+    private MergeResult atomically(PreparedStatements prepared, List<Change> changes, ParkedRows.Merge merge)
+            throws SQLException {
+        prepared.get("SAVEPOINT __corrosion_merge").execute();
+        MergeResult result;
+        try {
+            result = merge.apply(changes);
+        } catch (MergeException e) {
+            writer.actors().forget();
+            prepared.get("ROLLBACK TO __corrosion_merge").execute();
+            prepared.get("RELEASE __corrosion_merge").execute();
+            throw e;
+        }
+        prepared.get("RELEASE __corrosion_merge").execute();
+        return result;
+    }
+
+    private MergeResult apply(PreparedStatements prepared, List<Change> changes, boolean whole, long ownVersion)
+            throws SQLException {
+        local.merging(true);
+        try {
+            Merger merger = new Merger(prepared, catalog, writer.actors(), own.id(), ownVersion, whole);
+            for (Change change : changes) {
+                merger.apply(change);
+            }
+            MergeResult result = merger.finish();
+            if (merger.hasReplacedOwn()) {
+                own.noteVersion();
+            }
+            return result;
+        } finally {
+            local.merging(false);
+        }
+    }
+}

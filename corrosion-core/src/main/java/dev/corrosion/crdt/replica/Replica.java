@@ -1,0 +1,175 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.ActorId;
+import dev.corrosion.CorrosionException;
+import dev.corrosion.store.ConnectionSetup;
+import dev.corrosion.store.PreparedStatements;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Replication state of one database file. It creates the parts that do the work, and as a {@link ConnectionSetup} keeps
+ * their state in memory in line with the disk.
+ */
+public final class Replica implements ConnectionSetup {
+
+    private final WriterConnection writer = new WriterConnection();
+    private final ReplicatedTables catalog = new ReplicatedTables();
+    private final LocalWrites local = new LocalWrites(catalog);
+    private final Versions versions = new Versions();
+    private final OwnActor own;
+    private final Recorder recorder;
+    private final Merges merges;
+    private final SchemaChanges schema;
+    private final boolean keepIdentity;
+    private final boolean offline;
+
+    /**
+     * Creates the state of a database that is not open yet.
+     *
+     * @param newActor returns the identity if the database needs a new one; never one that it had before
+     */
+    public Replica(Supplier<ActorId> newActor) {
+        this(newActor, false);
+    }
+
+    /**
+     * Creates the state of a database that is not open yet.
+     *
+     * @param keepIdentity whether a database that was copied or restored keeps its identity. Only correct if the
+     *     original is gone for good and was not written to since the copy was made
+     */
+    public Replica(Supplier<ActorId> newActor, boolean keepIdentity) {
+        this(newActor, keepIdentity, false);
+    }
+
+    private Replica(Supplier<ActorId> newActor, boolean keepIdentity, boolean offline) {
+        this.own = new OwnActor(writer, versions, newActor);
+        this.recorder = new Recorder(writer, catalog, local, versions, own);
+        this.merges = new Merges(writer, catalog, local, versions, own);
+        this.schema = new SchemaChanges(writer, catalog, local, own, merges);
+        this.keepIdentity = keepIdentity;
+        this.offline = offline;
+    }
+
+    /**
+     * Creates the state of a snapshot that is about to replace this actor's database. It is not checked for being a
+     * copy, and has no file with reserved versions; {@link OwnActor#advanceTo} sets the used ones.
+     */
+    public static Replica offline(ActorId actor) {
+        return new Replica(() -> actor, true, true);
+    }
+
+    public OwnActor own() {
+        return own;
+    }
+
+    public Recorder recorder() {
+        return recorder;
+    }
+
+    public Merges merges() {
+        return merges;
+    }
+
+    public SchemaChanges schema() {
+        return schema;
+    }
+
+    /** Returns the committed replicated tables. Any thread. */
+    public List<ReplicatedTable> tables() {
+        return catalog.committed();
+    }
+
+    /** Returns the tombstones of this database, for the writer thread inside a transaction. */
+    public Tombstones tombstones(Connection connection) {
+        return new Tombstones(
+                connection, writer.statements(connection), catalog, writer.actors(), own.number(), own::noteVersion);
+    }
+
+    /** Returns the prepared statements of the writer connection, for the writer thread. */
+    public PreparedStatements statements() {
+        return writer.statements();
+    }
+
+    @Override
+    public void configure(Connection connection) throws SQLException {
+        writer.open(connection);
+        local.register(connection);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("BEGIN IMMEDIATE");
+            boolean done = false;
+            try {
+                InternalTables.prepare(connection);
+                own.identify(connection, keepIdentity, offline);
+                catalog.load(connection, own.number());
+                ChangesView.create(connection, catalog.current());
+                statement.execute("COMMIT");
+                done = true;
+            } finally {
+                if (!done) {
+                    statement.execute("ROLLBACK");
+                    versions.close(false);
+                }
+            }
+        } catch (IOException e) {
+            throw new CorrosionException("failed to read or write the file next to the database: " + e, e);
+        }
+    }
+
+    /** Reloads the state after the content of the file was replaced with one prepared {@link #offline} for this actor. */
+    @Override
+    public void replaced(Connection connection) throws SQLException {
+        writer.statements(connection).close();
+        writer.actors().forget();
+        own.reload(connection);
+        catalog.load(connection, own.number());
+        versions.advance(Identity.lastVersion(connection));
+    }
+
+    /** Updates the state after a COMMIT. Called by {@link dev.corrosion.store.Database}. */
+    @Override
+    public void committed() {
+        versions.commit(); // whatever happens next, a version is used only once
+        local.end();
+        catalog.commit();
+    }
+
+    /** Updates the state after a ROLLBACK. Called by {@link dev.corrosion.store.Database}. */
+    @Override
+    public void rolledBack() {
+        local.end();
+        schema.rolledBack();
+        catalog.rollBack();
+        writer.actors().forget();
+        versions.rollBack();
+    }
+
+    @Override
+    public void savepointCreated() {
+        versions.save();
+    }
+
+    /** Updates the state after the last task alone was undone. Called by {@link dev.corrosion.store.Database}. */
+    @Override
+    public void rolledBackToSavepoint() {
+        local.end();
+        writer.actors().forget();
+        versions.undo();
+    }
+
+    @Override
+    public void closing(Connection connection) throws SQLException {
+        InternalTables.putMeta(connection, Identity.VERSION, versions.committed());
+    }
+
+    @Override
+    public void closed(boolean complete) {
+        versions.close(complete);
+    }
+}

@@ -1,0 +1,288 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.PreparedStatements;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** All records of one row: read once, modified in memory, written once. {@link ClockTables} describes their layout. */
+final class RowClock {
+
+    private final PreparedStatements statements;
+    private final ClockTables clock;
+    private final List<@Nullable Object> key;
+
+    private boolean known;
+    private @Nullable Base stored;
+    private final Map<Integer, Stamp> storedApart = new HashMap<>();
+
+    private @Nullable Stamp sentinel;
+    private @Nullable Stamp[] cells;
+    private boolean changed;
+
+    /**
+     * Record in the row table.
+     *
+     * @param n number of cells to which the stamp applies; 0 if it is the sentinel's
+     * @param stamp null if it applies to nothing
+     */
+    private record Base(long cl, int n, @Nullable Stamp stamp) {
+
+        /** Returns the record that this implies for a cell or the sentinel, or null. */
+        @Nullable Stamp derived(int id) {
+            if (stamp == null) {
+                return null;
+            }
+            if (id == ClockTables.SENTINEL) {
+                if (n > 0 && cl == 1) {
+                    return null;
+                }
+                return n == 0 ? stamp : stamp.plus(-1).withColVersion(cl);
+            }
+            return id < n ? stamp.plus(id) : null;
+        }
+    }
+
+    /** @param expected whether the row probably has records; if not, there is a faster query for that */
+    RowClock(PreparedStatements statements, ClockTables clock, List<@Nullable Object> key, boolean expected)
+            throws SQLException {
+        this.statements = statements;
+        this.clock = clock;
+        this.key = key;
+        this.cells = new @Nullable Stamp[clock.width()];
+        if (expected || hasRecords()) {
+            load();
+        }
+    }
+
+    private boolean hasRecords() throws SQLException {
+        PreparedStatement select = statements.get(clock.selectKnown);
+        SqlValues.bindAll(select, 1, key);
+        try (ResultSet rows = select.executeQuery()) {
+            return rows.next();
+        }
+    }
+
+    private void load() throws SQLException {
+        PreparedStatement select = statements.get(clock.selectRow);
+        SqlValues.bindAll(select, 1, key);
+        try (ResultSet rows = select.executeQuery()) {
+            while (rows.next()) {
+                if (!known) {
+                    loadBase(rows);
+                }
+                int id = rows.getInt(8);
+                if (!rows.wasNull()) {
+                    Stamp apart = Stamp.read(rows, 9);
+                    storedApart.put(id, apart);
+                    put(id, apart);
+                }
+            }
+        }
+    }
+
+    private void loadBase(ResultSet rows) throws SQLException {
+        long cl = rows.getLong(1);
+        int n = rows.getInt(2);
+        Stamp stamp = null;
+        if (rows.getObject(5) != null) {
+            stamp = Stamp.read(rows, 3);
+            if (n == 0) {
+                stamp = stamp.withColVersion(cl); // NULL in the table, because it would be the same number again
+            }
+        }
+        stored = new Base(cl, n, stamp);
+        known = true;
+        if (n > cells.length) {
+            cells = new @Nullable Stamp[n];
+        }
+        for (int id = 0; id < n; id++) {
+            cells[id] = stored.derived(id);
+        }
+        sentinel = stored.derived(ClockTables.SENTINEL);
+    }
+
+    private void put(int id, Stamp stamp) {
+        if (id == ClockTables.SENTINEL) {
+            sentinel = stamp;
+            return;
+        }
+        if (id >= cells.length) {
+            cells = Arrays.copyOf(cells, id + 1);
+        }
+        cells[id] = stamp;
+    }
+
+    /** Returns the causal length: 0 for a row never seen, odd if the row exists, even if it is deleted. */
+    long causalLength() {
+        if (sentinel != null) {
+            return sentinel.colVersion();
+        }
+        for (Stamp cell : cells) {
+            if (cell != null) {
+                return 1;
+            }
+        }
+        return 0;
+    }
+
+    @Nullable Stamp sentinel() {
+        return sentinel;
+    }
+
+    @Nullable Stamp cell(int id) {
+        return cells[id];
+    }
+
+    void sentinel(Stamp stamp) {
+        changed = true;
+        put(ClockTables.SENTINEL, stamp);
+    }
+
+    void cell(int id, Stamp stamp) {
+        changed = true;
+        put(id, stamp);
+    }
+
+    /** Deletes the row with all records of its cells. */
+    void bury(Stamp tombstone) {
+        sentinel(tombstone);
+        Arrays.fill(cells, null);
+    }
+
+    /** Starts a new life of the row: remaining cells lose to all of the new life. */
+    void revive(Stamp birth) {
+        for (int id = 0; id < cells.length; id++) {
+            Stamp cell = cells[id];
+            if (cell != null) {
+                cells[id] = cell.withColVersion(0);
+            }
+        }
+        sentinel(birth);
+    }
+
+    /** Returns whether the row had a record of this actor when it was read. */
+    boolean hadRecordOf(long actor) {
+        Stamp base = stored == null ? null : stored.stamp();
+        return (base != null && base.actor() == actor)
+                || storedApart.values().stream().anyMatch(stamp -> stamp.actor() == actor);
+    }
+
+    boolean isChanged() {
+        return changed;
+    }
+
+    /** Writes the changes. */
+    void store() throws SQLException {
+        if (!changed) {
+            return;
+        }
+        changed = false;
+        Base base = layOut();
+        storeBase(base);
+        Map<Integer, Stamp> apart = apart(base);
+        if (!storedApart.isEmpty() && !apart.keySet().containsAll(storedApart.keySet())) {
+            PreparedStatement delete = statements.get(clock.deleteCells);
+            SqlValues.bindAll(delete, 1, key);
+            delete.executeUpdate();
+            storedApart.clear();
+        }
+        for (Map.Entry<Integer, Stamp> entry : apart.entrySet()) {
+            if (!entry.getValue().equals(storedApart.put(entry.getKey(), entry.getValue()))) {
+                storeApart(entry.getKey(), entry.getValue());
+            }
+        }
+    }
+
+    /**
+     * Keeps the stamp of the row while it applies to a cell; otherwise chooses one that applies to as many as possible.
+     */
+    private Base layOut() {
+        long cl = causalLength();
+        Base before = stored;
+        if (before != null && before.n() > 0) {
+            Base kept = new Base(cl, before.n(), before.stamp());
+            if (fits(kept)) {
+                return kept;
+            }
+        }
+        Stamp first = cells.length == 0 ? null : cells[0];
+        if (first == null) {
+            return new Base(cl, 0, sentinel);
+        }
+        int n = 1;
+        while (n < cells.length && (clock.isVacant(n) || first.plus(n).equals(cells[n]))) {
+            n++;
+        }
+        return new Base(cl, n, first);
+    }
+
+    /** Returns whether the stamp still applies to a cell, and to none without a record. */
+    private boolean fits(Base base) {
+        boolean useful = false;
+        for (int id = 0; id < base.n(); id++) {
+            Stamp cell = cells[id];
+            if (cell == null) {
+                if (!clock.isVacant(id)) {
+                    return false;
+                }
+            } else if (cell.equals(base.derived(id))) {
+                useful = true;
+            }
+        }
+        return useful;
+    }
+
+    /** Returns the records that the row's stamp does not imply. */
+    private Map<Integer, Stamp> apart(Base base) {
+        Map<Integer, Stamp> apart = new HashMap<>();
+        if (sentinel != null && !sentinel.equals(base.derived(ClockTables.SENTINEL))) {
+            apart.put(ClockTables.SENTINEL, sentinel);
+        }
+        for (int id = 0; id < cells.length; id++) {
+            Stamp cell = cells[id];
+            if (cell != null && !cell.equals(base.derived(id))) {
+                apart.put(id, cell);
+            }
+        }
+        return apart;
+    }
+
+    private void storeBase(Base base) throws SQLException {
+        if (base.equals(stored)) {
+            return;
+        }
+        PreparedStatement write = statements.get(known ? clock.updateRow : clock.insertRow);
+        write.setLong(1, base.cl());
+        write.setInt(2, base.n());
+        if (base.stamp() == null) {
+            for (int i = 0; i < Stamp.COLUMNS; i++) {
+                write.setNull(3 + i, Types.NULL);
+            }
+        } else {
+            base.stamp().bind(write, 3);
+            if (base.n() == 0) {
+                write.setNull(3, Types.NULL);
+            }
+        }
+        SqlValues.bindAll(write, 3 + Stamp.COLUMNS, key);
+        write.executeUpdate();
+        stored = base;
+        known = true;
+    }
+
+    private void storeApart(int id, Stamp stamp) throws SQLException {
+        PreparedStatement put = statements.get(clock.putCell);
+        put.setInt(1, id);
+        stamp.bind(put, 2);
+        SqlValues.bindAll(put, 2 + Stamp.COLUMNS, key);
+        put.executeUpdate();
+    }
+}

@@ -1,0 +1,230 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.Sql;
+import dev.corrosion.ActorId;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.PreparedStatements;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Looks up single rows with their records, also those of parked columns and tables (A2). On any connection. */
+public final class RowLookup implements AutoCloseable {
+
+    private static final String ACTOR = "(SELECT a.actor FROM __corrosion_actor a WHERE a.id = r.actor)";
+
+    private final PreparedStatements statements;
+    private final List<ReplicatedTable> tables;
+
+    /** Transaction that has left a record. */
+    public record Origin(ActorId actor, long version) {}
+
+    /**
+     * Latest life of a row.
+     *
+     * @param cl causal length; 0 if the row is unknown
+     * @param creation transaction that began this life; null if the records do not tell any more
+     * @param writers transactions that have written its cells last
+     * @param values values of the cells that have been written, by column
+     * @param firstColVersion column version with which the row is recorded anew: the time of its last write, if its column
+     *     versions are times (W4), and otherwise 1
+     */
+    public record Found(
+            long cl,
+            @Nullable Origin creation,
+            Set<Origin> writers,
+            Map<String, @Nullable Object> values,
+            long firstColVersion) {
+
+        public boolean lives() {
+            return cl % 2 == 1;
+        }
+    }
+
+    /** Collects the records of a row. */
+    private static final class Life {
+        long cl;
+        long colVersion;
+
+        @Nullable Origin creation;
+
+        final Set<Origin> writers = new HashSet<>();
+        final Map<String, @Nullable Object> values = new LinkedHashMap<>();
+    }
+
+    public RowLookup(Connection connection, List<ReplicatedTable> tables) {
+        this.statements = new PreparedStatements(connection);
+        this.tables = tables;
+    }
+
+    /** Returns what the database has of the row with this packed key. */
+    public Found find(String table, byte[] pk) throws SQLException {
+        Life life = new Life();
+        List<@Nullable Object> key = PackedKey.unpack(pk);
+        Optional<ReplicatedTable> known = ReplicatedTable.find(tables, table);
+        if (known.isPresent() && !new KeyTypes(statements, known.get()).isForeign(pk)) {
+            Set<Integer> written = readClocks(new ClockTables(known.get()), key, life);
+            readValues(known.get(), key, written, life);
+        }
+        life = withParked(table, pk, life);
+        return new Found(
+                life.cl,
+                life.creation,
+                life.writers,
+                life.values,
+                life.colVersion >= Stamp.MIN_TIME ? life.colVersion : 1);
+    }
+
+    /**
+     * Makes the stamp of a row in its first life name its insert again, if a merge has brought only what overwrote that. The
+     * cells get records of their own, as after local updates, so the changes that are read stay the same.
+     */
+    public void restoreCreation(String table, byte[] pk, Origin creation) throws SQLException {
+        List<@Nullable Object> key = PackedKey.unpack(pk);
+        Optional<ReplicatedTable> known = ReplicatedTable.find(tables, table);
+        if (known.isEmpty() || known.get().key().size() != key.size()) {
+            return;
+        }
+        ClockTables clock = new ClockTables(known.get());
+        String where = " WHERE " + clock.isKey("r.") + " AND r.cl = 1 AND r.n > 0 AND r.cv > 1";
+        bound(
+                        "INSERT OR IGNORE INTO " + clock.cells() + " (" + clock.keys() + ", " + ClockTables.CELL_COLUMNS
+                                + ") SELECT " + clock.keys("r.")
+                                + ", c.id, r.cv, r.actor, r.version, r.seq + c.id, r.ts FROM " + clock.rows()
+                                + " r JOIN __corrosion_column c ON c.tbl = "
+                                + known.get().id()
+                                + " AND c.id < r.n AND c.name IS NOT NULL" + where,
+                        key)
+                .executeUpdate();
+        List<@Nullable Object> parameters = new ArrayList<>();
+        parameters.add(creation.version());
+        parameters.add(creation.actor().bytes());
+        parameters.addAll(key);
+        bound(
+                        "UPDATE " + clock.rows() + " AS r SET cv = 1, version = ?,"
+                                + " actor = (SELECT a.id FROM __corrosion_actor a WHERE a.actor = ?)" + where,
+                        parameters)
+                .executeUpdate();
+    }
+
+    /** Returns the numbers of the columns that have a record. */
+    private Set<Integer> readClocks(ClockTables clock, List<@Nullable Object> key, Life life) throws SQLException {
+        Set<Integer> written = new HashSet<>();
+        String where = " r WHERE " + clock.isKey("r.");
+        try (ResultSet row = query("SELECT " + ACTOR + ", version, cl, n, cv FROM " + clock.rows() + where, key)) {
+            if (!row.next()) {
+                return written;
+            }
+            life.cl = row.getLong(3);
+            int cells = row.getInt(4);
+            life.colVersion = row.getLong(5);
+            IntStream.range(0, cells).forEach(written::add);
+            if (row.getBytes(1) != null) {
+                life.writers.add(origin(row));
+                // Local updates leave this stamp alone, but a merge may put that of an update in its place.
+                if (cells == 0 || life.cl > 1 || row.getLong(5) == 1) {
+                    life.creation = origin(row);
+                }
+            }
+        }
+        try (ResultSet row = query("SELECT " + ACTOR + ", version, col, cv FROM " + clock.cells() + where, key)) {
+            while (row.next()) {
+                if (row.getInt(3) == ClockTables.SENTINEL) {
+                    life.creation = origin(row);
+                } else {
+                    written.add(row.getInt(3));
+                    life.colVersion = Math.max(life.colVersion, row.getLong(4));
+                    life.writers.add(origin(row));
+                }
+            }
+        }
+        return written;
+    }
+
+    private void readValues(ReplicatedTable table, List<@Nullable Object> key, Set<Integer> written, Life life)
+            throws SQLException {
+        if (written.isEmpty() || table.columns().isEmpty()) {
+            return;
+        }
+        String isKey = table.key().stream()
+                .map(column -> SqlNames.quote(column) + " = ?")
+                .collect(Collectors.joining(" AND "));
+        try (ResultSet row = query(
+                "SELECT " + Sql.names(table.columns()) + " FROM " + SqlNames.quote(table.name()) + " WHERE " + isKey,
+                key)) {
+            if (row.next()) {
+                for (int i = 0; i < table.columns().size(); i++) {
+                    if (written.contains(table.columnIds().get(i))) {
+                        life.values.put(table.columns().get(i), SqlValues.read(row, i + 1));
+                    }
+                }
+            }
+        }
+    }
+
+    private Life withParked(String table, byte[] pk, Life inTable) throws SQLException {
+        Life life = inTable;
+        try (ResultSet row = query(
+                "SELECT " + ACTOR + ", version, cl, cid, cv, val FROM " + DeferredChanges.TABLE
+                        + " r WHERE tbl = ? AND pk = ? ORDER BY cl, cid",
+                Arrays.asList(table, pk))) {
+            while (row.next()) {
+                if (row.getLong(3) > life.cl) {
+                    life = new Life();
+                    life.cl = row.getLong(3);
+                }
+                if (row.getLong(3) < life.cl) {
+                    continue;
+                }
+                if (row.getString(4).equals(Change.SENTINEL)) {
+                    life.creation = origin(row);
+                } else {
+                    life.writers.add(origin(row));
+                    life.values.put(row.getString(4), SqlValues.read(row, 6));
+                    life.colVersion = Math.max(life.colVersion, row.getLong(5));
+                    if (life != inTable && life.creation == null && row.getLong(5) == 1) {
+                        life.creation = origin(row);
+                    }
+                }
+            }
+        }
+        return life;
+    }
+
+    private static Origin origin(ResultSet row) throws SQLException {
+        return new Origin(ActorId.of(row.getBytes(1)), row.getLong(2));
+    }
+
+    private ResultSet query(String sql, List<@Nullable Object> parameters) throws SQLException {
+        return bound(sql, parameters).executeQuery();
+    }
+
+    private PreparedStatement bound(String sql, List<@Nullable Object> parameters) throws SQLException {
+        PreparedStatement statement = statements.get(sql);
+        for (int i = 0; i < parameters.size(); i++) {
+            SqlValues.bind(statement, i + 1, parameters.get(i));
+        }
+        return statement;
+    }
+
+    @Override
+    public void close() throws SQLException {
+        statements.close();
+    }
+}

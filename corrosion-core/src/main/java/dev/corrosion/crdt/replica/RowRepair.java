@@ -1,0 +1,113 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.crdt.RowKey;
+import dev.corrosion.crdt.RowState;
+import dev.corrosion.crdt.SiteStamp;
+import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.PreparedStatements;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the records and values that a row should have. Creates and learns no version. On the writer thread. */
+final class RowRepair {
+
+    private final PreparedStatements statements;
+    private final Actors actors;
+    private final UserTable table;
+    private final List<@Nullable Object> key;
+    private final RowClock clock;
+
+    /** @throws IllegalArgumentException if the key is malformed */
+    RowRepair(PreparedStatements statements, Actors actors, UserTable table, RowKey key) throws SQLException {
+        this.statements = statements;
+        this.actors = actors;
+        this.table = table;
+        this.key = PackedKey.unpack(key.packed());
+        this.clock = new RowClock(statements, table.clock(), this.key, true);
+    }
+
+    /**
+     * Changes the row.
+     *
+     * @param from current content
+     * @param to new content
+     */
+    void change(RowState from, RowState to) throws SQLException {
+        if (to.lives()) {
+            revive(from, to);
+        } else {
+            delete();
+            clock.bury(stamp(Objects.requireNonNull(to.sentinel())));
+        }
+        clock.store();
+    }
+
+    private void revive(RowState from, RowState to) throws SQLException {
+        boolean another = from.cl() != to.cl();
+        if (another) {
+            if (from.present() && from.cl() > 0) {
+                delete(); // the former content belongs to another life (rule D9)
+            }
+            clock.bury(stamp(birth(to)));
+        } else if (!from.regular() && to.sentinel() != null) {
+            clock.sentinel(stamp(to.sentinel()));
+        }
+        boolean made = another || !from.present();
+        Map<String, @Nullable Object> values = new LinkedHashMap<>();
+        for (int i = 0; i < to.cells().size(); i++) {
+            RowState.Cell before = from.cells().get(i);
+            RowState.Cell after = to.cells().get(i);
+            if (made || !Objects.deepEquals(before.value(), after.value())) {
+                values.put(after.column(), after.value());
+            }
+            Integer id = table.clock().id(after.column());
+            if (after.stamp() != null
+                    && id != null
+                    && (another || !after.stamp().equals(before.stamp()))) {
+                clock.cell(id, stamp(after.stamp()));
+            }
+        }
+        if (made || !values.isEmpty()) {
+            write(values);
+        }
+    }
+
+    /** Returns the record of the row itself; if there is none, which happens in a first life only, that of a cell. */
+    private static SiteStamp birth(RowState row) {
+        SiteStamp birth = row.sentinel();
+        for (RowState.Cell cell : row.cells()) {
+            birth = birth == null ? cell.stamp() : birth;
+        }
+        return Objects.requireNonNull(birth, "a row that exists has a record").withColVersion(row.cl());
+    }
+
+    private Stamp stamp(SiteStamp stamp) throws SQLException {
+        return new Stamp(
+                stamp.colVersion(),
+                actors.number(stamp.site()),
+                stamp.version(),
+                stamp.seq(),
+                Timestamp.of(stamp.ts()));
+    }
+
+    private void delete() throws SQLException {
+        PreparedStatement delete = statements.get(table.delete());
+        SqlValues.bindAll(delete, 1, key);
+        delete.executeUpdate();
+    }
+
+    private void write(Map<String, @Nullable Object> values) throws SQLException {
+        PreparedStatement upsert = statements.get(table.upsert(List.copyOf(values.keySet())));
+        int index = SqlValues.bindAll(upsert, 1, key);
+        for (Object value : values.values()) {
+            SqlValues.bind(upsert, index++, value);
+        }
+        upsert.executeUpdate();
+    }
+}

@@ -1,0 +1,103 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.crdt.ReplicatedTable;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+
+/** Starts, updates and ends the replication of tables while the schema changes. On the writer thread. */
+public final class SchemaChanges {
+
+    private final WriterConnection writer;
+    private final ReplicatedTables catalog;
+    private final LocalWrites local;
+    private final OwnActor own;
+    private final Merges merges;
+    private boolean changingSchema;
+
+    SchemaChanges(WriterConnection writer, ReplicatedTables catalog, LocalWrites local, OwnActor own, Merges merges) {
+        this.writer = writer;
+        this.catalog = catalog;
+        this.local = local;
+        this.own = own;
+        this.merges = merges;
+    }
+
+    /**
+     * Called before tables and columns are dropped, renamed or created, inside the caller's transaction, because SQLite
+     * does not change objects that a view refers to.
+     */
+    public void begin(Connection connection) throws SQLException {
+        writer.statements(connection);
+        changingSchema = true;
+        ChangesView.drop(connection);
+    }
+
+    /** Called after such changes. */
+    public void end(Connection connection) throws SQLException {
+        writer.statements(connection);
+        changingSchema = false;
+        finishSchema(connection);
+    }
+
+    void rolledBack() {
+        changingSchema = false;
+    }
+
+    /**
+     * Makes a table replicated, inside the caller's transaction. Existing rows become changes of this actor, so
+     * recording must have started if there are any. Does nothing if the table is already replicated.
+     */
+    public void adopt(Connection connection, String table) throws SQLException {
+        ReplicatedTable added = catalog.add(connection, table);
+        if (added != null) {
+            Backfill.run(connection, added, local, own.number());
+            parked().restore(added);
+            finishSchema(connection);
+        }
+    }
+
+    /**
+     * Reads the columns of a replicated table again after ALTER TABLE, inside the caller's transaction. Records
+     * nothing; records of dropped columns are deleted.
+     */
+    public void refresh(Connection connection, String table) throws SQLException {
+        catalog.refresh(connection, table);
+        parked().restore(catalog.get(table));
+        finishSchema(connection);
+    }
+
+    /**
+     * Stops the replication of a table, inside the caller's transaction: deletes its records, tombstones and triggers.
+     * The table itself stays, and later writes to it are local.
+     */
+    public void drop(Connection connection, String table) throws SQLException {
+        own.noteVersion();
+        writer.statements(connection).close();
+        catalog.remove(connection, table);
+        finishSchema(connection);
+    }
+
+    /** Returns the tables that were replicated before this transaction. */
+    public List<ReplicatedTable> tables() {
+        return catalog.committed();
+    }
+
+    /** Returns the way between the tables and the changes that are stored beside them. */
+    public ParkedRows parked() {
+        // M18 does not apply to changes that have been accepted before.
+        return merges.parked(Long.MAX_VALUE);
+    }
+
+    /** Returns the roles of the tables, valid until the schema changes. */
+    public TableRoles roles() throws SQLException {
+        return catalog.roles(writer.statements());
+    }
+
+    private void finishSchema(Connection connection) throws SQLException {
+        if (!changingSchema) {
+            catalog.writeTriggers(connection);
+            ChangesView.create(connection, catalog.current());
+        }
+    }
+}

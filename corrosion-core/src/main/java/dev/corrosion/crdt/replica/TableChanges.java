@@ -1,0 +1,184 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.ActorId;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.PreparedStatements;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the changes of one table from its clock and its rows. */
+final class TableChanges {
+
+    private final PreparedStatements statements;
+    private final ReplicatedTable table;
+    private final ClockTables clock;
+    private final int keyParts;
+    private final String selectRows;
+    private final String selectCells;
+    private @Nullable KeyTypes keyTypes;
+
+    TableChanges(PreparedStatements statements, ReplicatedTable table) {
+        this.statements = statements;
+        this.table = table;
+        this.clock = new ClockTables(table);
+        this.keyParts = table.key().size();
+        String join = " LEFT JOIN " + SqlNames.quote(table.name()) + " t ON ";
+        String columns = table.columns().stream()
+                .map(column -> ", t." + SqlNames.quote(column))
+                .collect(Collectors.joining());
+        this.selectRows = "SELECT " + clock.keys("r.") + ", r.cl, r.n, r.cv, r.seq, r.ts, (SELECT group_concat(c.col)"
+                + " FROM " + clock.cells() + " c WHERE " + clock.sameKeys("c.", "r.") + ")" + columns + " FROM "
+                + clock.rows() + " r INDEXED BY " + clock.rows() + "_version" + join + clock.sameKey("r.", "t.")
+                + " WHERE r.actor = ? AND r.version = ? AND r.seq >= ? ORDER BY r.seq";
+        String value = IntStream.range(0, table.columns().size())
+                .mapToObj(i -> " WHEN " + table.columnIds().get(i) + " THEN t."
+                        + SqlNames.quote(table.columns().get(i)))
+                .collect(Collectors.joining("", "CASE c.col", " END"));
+        this.selectCells = "SELECT " + clock.keys("c.") + ", c.col, c.cv, c.seq, c.ts, (SELECT r.cl FROM "
+                + clock.rows()
+                + " r WHERE " + clock.sameKeys("r.", "c.") + "), "
+                + (table.columns().isEmpty() ? "NULL" : value)
+                + " FROM " + clock.cells() + " c INDEXED BY " + clock.cells() + "_version" + join
+                + clock.sameKey("c.", "t.") + " WHERE c.actor = ? AND c.version = ? AND c.seq >= ? ORDER BY c.seq";
+    }
+
+    ClockTables clock() {
+        return clock;
+    }
+
+    String name() {
+        return table.name();
+    }
+
+    /** See {@link KeyTypes#isForeign}. */
+    boolean hasOtherKey(byte[] pk) throws SQLException {
+        if (keyTypes == null) {
+            keyTypes = new KeyTypes(statements, table);
+        }
+        return keyTypes.isForeign(pk);
+    }
+
+    /** Returns the causal length of a row; 0 if it was never seen. */
+    long causalLength(byte[] pk) throws SQLException {
+        if (hasOtherKey(pk)) {
+            return 0;
+        }
+        PreparedStatement select = statements.get("SELECT r.cl FROM " + clock.rows() + " r WHERE " + clock.isKey("r."));
+        int index = 1;
+        for (Object part : PackedKey.unpack(pk)) {
+            SqlValues.bind(select, index++, part);
+        }
+        try (ResultSet row = select.executeQuery()) {
+            return row.next() ? row.getLong(1) : 0;
+        }
+    }
+
+    /** Selects the stamps of rows. A stamp may apply to cells with many seqs, and to the seq before it. */
+    ResultSet rows(long actor, long version, long fromSeq) throws SQLException {
+        return select(selectRows, actor, version, fromSeq - Math.max(0, clock.width() - 1));
+    }
+
+    /** Selects the records of single cells. */
+    ResultSet cells(long actor, long version, long fromSeq) throws SQLException {
+        return select(selectCells, actor, version, fromSeq);
+    }
+
+    private ResultSet select(String sql, long actor, long version, long fromSeq) throws SQLException {
+        PreparedStatement select = statements.get(sql);
+        select.setLong(1, actor);
+        select.setLong(2, version);
+        select.setLong(3, fromSeq);
+        return select.executeQuery();
+    }
+
+    /** Returns an upper bound for the changes of a version, without reading them. */
+    long maxChanges(long actor, long version) throws SQLException {
+        String of = " WHERE actor = ?1 AND version = ?2)";
+        String sql = "SELECT (SELECT total(iif(n = 0, 1, ?3 + (cl > 1))) FROM " + clock.rows() + of
+                + " + (SELECT count(*) FROM " + clock.cells() + of;
+        try (ResultSet row = select(sql, actor, version, table.columns().size())) {
+            row.next();
+            return row.getLong(1);
+        }
+    }
+
+    long rowSeq(ResultSet row) throws SQLException {
+        return row.getLong(keyParts + 4);
+    }
+
+    long cellSeq(ResultSet row) throws SQLException {
+        return row.getLong(keyParts + 3);
+    }
+
+    /** Returns the changes to which a row's stamp applies. */
+    List<Change> ofRow(ResultSet row, ActorId site, long version) throws SQLException {
+        byte[] pk = key(row);
+        long cl = row.getLong(keyParts + 1);
+        int n = row.getInt(keyParts + 2);
+        long cv = row.getLong(keyParts + 3);
+        long seq = rowSeq(row);
+        String ts = row.getString(keyParts + 5);
+        Set<Integer> apart = numbers(row.getString(keyParts + 6));
+        List<Change> changes = new ArrayList<>();
+        if (n == 0 || (cl > 1 && !apart.contains(ClockTables.SENTINEL))) {
+            changes.add(new Change(
+                    table.name(), pk, Change.SENTINEL, null, cl, version, site, cl, n == 0 ? seq : seq - 1, ts));
+        }
+        for (int i = 0; i < table.columns().size(); i++) {
+            int id = table.columnIds().get(i);
+            if (id < n && !apart.contains(id)) {
+                Object value = SqlValues.read(row, keyParts + 7 + i);
+                changes.add(new Change(
+                        table.name(), pk, table.columns().get(i), value, cv, version, site, cl, seq + id, ts));
+            }
+        }
+        return changes;
+    }
+
+    /** Returns the change of a cell record, or null if the column was dropped. */
+    @Nullable Change ofCell(ResultSet row, ActorId site, long version) throws SQLException {
+        int id = row.getInt(keyParts + 1);
+        int column = table.columnIds().indexOf(id);
+        if (column < 0 && id != ClockTables.SENTINEL) {
+            return null;
+        }
+        return new Change(
+                table.name(),
+                key(row),
+                id == ClockTables.SENTINEL ? Change.SENTINEL : table.columns().get(column),
+                SqlValues.read(row, keyParts + 6),
+                row.getLong(keyParts + 2),
+                version,
+                site,
+                row.getLong(keyParts + 5),
+                cellSeq(row),
+                String.valueOf(row.getString(keyParts + 4)));
+    }
+
+    private byte[] key(ResultSet row) throws SQLException {
+        return PackedKey.pack(TouchedRows.key(row, keyParts));
+    }
+
+    private static Set<Integer> numbers(@Nullable String list) {
+        if (list == null) {
+            return Set.of();
+        }
+        Set<Integer> numbers = new HashSet<>();
+        for (String number : list.split(",", -1)) {
+            numbers.add(Integer.valueOf(number));
+        }
+        return numbers;
+    }
+}

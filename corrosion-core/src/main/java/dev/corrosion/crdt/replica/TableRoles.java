@@ -1,0 +1,63 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.WriteException;
+import dev.corrosion.store.PreparedStatements;
+import java.sql.SQLException;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Replicated tables that are not this application's alone. On the writer thread, inside a transaction. */
+public final class TableRoles {
+
+    /** Begins the key of a table that the node keeps for others, so that any new declaration removes the mark. */
+    public static final String KEPT_KEY = "CONSTRAINT " + InternalTables.PREFIX + "kept PRIMARY KEY";
+
+    private static final String CONTESTED = "contested ";
+
+    private final PreparedStatements statements;
+    private final Set<String> kept;
+    private Set<String> contested;
+
+    TableRoles(PreparedStatements statements) throws SQLException {
+        this.statements = statements;
+        // Operators write to the tables of this product through any node.
+        this.kept = names(
+                "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB 'corrosion_*' AND instr(sql, '"
+                        + KEPT_KEY + "')");
+        this.contested = names("SELECT substr(name, " + (CONTESTED.length() + 1)
+                + ") FROM __corrosion_meta WHERE name GLOB '" + CONTESTED + "*'");
+    }
+
+    private Set<String> names(String sql) throws SQLException {
+        return new TreeSet<>(statements.list(sql, row -> row.getString(1)));
+    }
+
+    /** Refuses writes to kept tables: they lack the constraints and triggers of their owner, which might refuse the rows. */
+    public void requireDeclared(Set<String> written) {
+        for (String table : written) {
+            if (kept.contains(table)) {
+                throw new WriteException(
+                        "this application does not declare the table " + table
+                                + ", which its node keeps for others: add it to the schema -- nothing was written",
+                        -1,
+                        null);
+            }
+        }
+    }
+
+    Set<String> contested() {
+        return contested;
+    }
+
+    /** Sets the tables in which one application may write rows that another refuses (rule A3). */
+    public void contested(Set<String> tables) throws SQLException {
+        if (tables.equals(contested)) {
+            return;
+        }
+        statements.update("DELETE FROM __corrosion_meta WHERE name GLOB '" + CONTESTED + "*'");
+        contested = new TreeSet<>(tables);
+        for (String table : contested) {
+            statements.update("INSERT INTO __corrosion_meta VALUES (?, 0)", CONTESTED + table);
+        }
+    }
+}

@@ -1,0 +1,347 @@
+package dev.corrosion.crdt.replica;
+
+import static dev.corrosion.sql.SqlNames.literal;
+import static dev.corrosion.sql.SqlNames.quote;
+
+import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.Sql;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqliteMessages;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Triggers that record local writes to a table in its {@link ClockTables}.
+ *
+ * <p>Three properties of SQLite shape them. The OR clause of the user's statement overrides those inside triggers, so
+ * inner inserts resolve conflicts with ON CONFLICT only. "Changed" is stricter than SQLite's {@code =}: types matter,
+ * the collation of the column does not. And {@code UPDATE OF} ignores a key that is set under the name {@code rowid};
+ * where that is possible, the trigger for moved rows runs on every update.
+ *
+ * <p>Each column has its own update trigger, so that an update pays for the columns it names only. SQLite runs the most
+ * recent trigger first, so they are created from the last column to the first, and the seqs within a row follow the
+ * order of the columns.
+ *
+ * <p>Every connection reads the whole schema when it opens, and each CREATE searches all of it. Therefore a table with
+ * more than {@link #MAX_UPDATE_TRIGGERS} columns has a single update trigger, which names each column as few times as
+ * possible. A table in which the latest write wins is the exception: only a column's own trigger knows that it was set.
+ */
+final class Triggers {
+
+    /**
+     * SQL function that returns whether the write must be recorded. Fails outside of a transaction of the node, and for
+     * invalid text ({@link WrittenText}); its arguments are the text, the table and the column.
+     */
+    static final String RECORDING = InternalTables.PREFIX + "recording";
+
+    /** SQL function that returns the version of the running transaction. */
+    static final String VERSION = InternalTables.PREFIX + "version";
+
+    /** SQL function that returns the next seq; its arguments are the table and the number of seqs to reserve. */
+    static final String SEQ = InternalTables.PREFIX + "seq";
+
+    /** SQL function that returns the timestamp of the running transaction. */
+    static final String TS = InternalTables.PREFIX + "ts";
+
+    /** SQL function that returns the start of the running transaction, in microseconds since 1970. */
+    static final String NOW = InternalTables.PREFIX + "now";
+
+    /** Number of columns up to which each has its own trigger. */
+    static final int MAX_UPDATE_TRIGGERS = 32;
+
+    private static final String STAMP =
+            " actor = excluded.actor, version = excluded.version, seq = excluded.seq, ts = excluded.ts";
+
+    private final ReplicatedTable table;
+    private final ClockTables clock;
+    private final long self;
+    private final long birth;
+    private final boolean timed;
+
+    private Triggers(ReplicatedTable table, long self, long birth) {
+        this.table = table;
+        this.clock = new ClockTables(table);
+        this.self = self;
+        this.birth = birth;
+        this.timed = table.options().latestWriteWins() && !table.columns().isEmpty();
+    }
+
+    /**
+     * Returns the SQL of the triggers by name, in the order in which they must be created.
+     *
+     * @param self number of this database among the actors
+     * @param birth initial causal length of an unknown key, see {@link Tombstones#birth}
+     */
+    static Map<String, String> of(ReplicatedTable table, long self, long birth) {
+        Triggers triggers = new Triggers(table, self, birth);
+        Map<String, String> all = new LinkedHashMap<>();
+        List<String> texts = WrittenText.columns(table);
+        triggers.add(all, "insert", "AFTER INSERT", recording(table, texts, WrittenText.ALL), triggers.onInsert());
+        triggers.add(all, "delete", "AFTER DELETE", RECORDING + "()", triggers.onDelete());
+        boolean wide = table.columns().size() > MAX_UPDATE_TRIGGERS && !triggers.timed;
+        if (wide) {
+            triggers.add(
+                    all,
+                    "update_all",
+                    "AFTER UPDATE OF " + Sql.names(table.columns()),
+                    RECORDING + "()",
+                    triggers.onUpdate());
+        } else {
+            triggers.addColumns(all);
+        }
+        triggers.add(
+                all,
+                "move",
+                triggers.afterKeyUpdate(),
+                "(" + triggers.moved() + ") AND "
+                        + (wide
+                                ? recording(table, table.key(), WrittenText.KEY)
+                                : recording(table, texts, WrittenText.ALL)),
+                triggers.onMove() + (wide ? "" : triggers.changedCells()));
+        return all;
+    }
+
+    private void addColumns(Map<String, String> all) {
+        for (int i = table.columns().size() - 1; i >= 0; i--) {
+            String column = table.columns().get(i);
+            int id = table.columnIds().get(i);
+            add(
+                    all,
+                    "update_" + id,
+                    "AFTER UPDATE OF " + quote(column),
+                    (timed ? "" : "(" + changed(column) + ") AND ") + "NOT (" + moved() + ") AND "
+                            + recording(table, List.of(column), id),
+                    onUpdate(i));
+        }
+    }
+
+    /** @param column number of a single column, or the constant of {@link WrittenText} for several */
+    private static String recording(ReplicatedTable table, List<String> columns, int column) {
+        return RECORDING + "(" + WrittenText.sql("NEW.", columns) + ", " + table.id() + ", " + column + ")";
+    }
+
+    private String afterKeyUpdate() {
+        return table.keyIsRowid() ? "AFTER UPDATE" : "AFTER UPDATE OF " + Sql.list(table.key(), SqlNames::quote);
+    }
+
+    private void add(Map<String, String> all, String event, String when, String condition, String body) {
+        String trigger = InternalTables.PREFIX + event + "_" + table.name();
+        all.put(
+                trigger,
+                "CREATE TRIGGER " + quote(trigger) + " " + when + " ON " + quote(table.name()) + " WHEN " + condition
+                        + " BEGIN " + body + "END");
+    }
+
+    /**
+     * L1, L8, L12: a new row has one stamp for all its cells. A deleted row that returns also needs a seq for its
+     * sentinel, and so does a new one that starts above 1.
+     */
+    private String onInsert() {
+        if (timed) {
+            return onTimedInsert();
+        }
+        int cells = clock.width();
+        int ahead = cells > 0 && birth > 1 ? 1 : 0;
+        String first = seq(Math.max(cells, 1) + ahead) + (ahead == 0 ? "" : " + 1");
+        String again = cells == 0 || ahead == 1 ? "excluded.seq" : seq(1) + " - " + (cells - 1);
+        return refuseUnfitKey()
+                + insertRow() + "VALUES (" + key("NEW") + ", " + birth + ", " + cells + ", "
+                + (cells == 0 ? "NULL" : "1") + ", " + self + ", " + VERSION + "(), " + first + ", " + TS + "())"
+                + " ON CONFLICT DO UPDATE SET cl = " + nextLife() + ", n = excluded.n, cv = excluded.cv,"
+                + " actor = excluded.actor, version = excluded.version, seq = " + again + ", ts = excluded.ts; ";
+    }
+
+    /**
+     * W2, W3: an insert continues the life that its own transaction has ended, as in a REPLACE. It always has a sentinel, since
+     * its column versions do not tell it from an update.
+     */
+    private String onTimedInsert() {
+        int cells = clock.width();
+        String replaced = "cl % 2 = 0 AND cv IS NOT NULL AND actor = excluded.actor AND version = excluded.version";
+        return refuseUnfitKey()
+                + insertRow() + "VALUES (" + key("NEW") + ", " + birth + ", " + cells + ", "
+                + next("0") + ", " + self + ", " + VERSION + "(), " + seq(cells + 1)
+                + " + 1, " + TS + "()) ON CONFLICT DO UPDATE SET cl = iif(" + replaced
+                + ", cl - 1, " + nextLife() + "), n = excluded.n, cv = max(excluded.cv, iif(" + replaced
+                + ", cv + 1, 0))," + STAMP + "; " + firstSentinel();
+    }
+
+    /** Records the sentinel of a new row in its first life, which the row's stamp does not imply. */
+    private String firstSentinel() {
+        return insertCell() + "SELECT " + clock.keys("r.") + ", " + ClockTables.SENTINEL + ", r.cl, " + self
+                + ", r.version, r.seq - 1, r.ts FROM " + clock.rows() + " r WHERE " + clock.sameKey("r.", "NEW.")
+                + " AND r.cl = 1 AND r.n > 0 ON CONFLICT DO UPDATE SET cv = excluded.cv," + STAMP + "; ";
+    }
+
+    /** Returns the column version that follows another (W1). */
+    private String next(String previous) {
+        return timed ? "max(" + previous + " + 1, " + NOW + "())" : previous + " + 1";
+    }
+
+    private String nextLife() {
+        String next = "cl + 1 + (cl & 1)";
+        return birth == 1 ? next : "max(" + next + ", excluded.cl)";
+    }
+
+    /** L7: one record remains of a deleted row. It already exists, and updating it costs less than an upsert. */
+    private String onDelete() {
+        String highest = "max(coalesce(cv, 0), coalesce((SELECT max(c.cv) FROM " + clock.cells() + " c WHERE "
+                + clock.sameKey("c.", "OLD.") + "), 0))"; // for an insert that follows (W2)
+        return "UPDATE " + clock.rows() + " SET cl = cl + 1, n = 0, cv = " + (timed ? highest : "NULL") + ", actor = "
+                + self + ", version = "
+                + VERSION + "(), seq = " + seq(1) + ", ts = " + TS + "() WHERE " + clock.sameKey("", "OLD.") + "; "
+                + refuse(
+                        "a row of the replicated table " + table.name()
+                                + " has no record: something has changed the file without the node",
+                        "changes() = 0")
+                + deleteCells();
+    }
+
+    /**
+     * L2 for all cells that differ, also of a moved row: the trigger for moves is more recent, so it has run. The plus
+     * keeps the affinity of one column from affecting the comparison of others.
+     */
+    private String onUpdate() {
+        String cells = IntStream.range(0, table.columns().size())
+                .mapToObj(i -> {
+                    String column = quote(table.columns().get(i));
+                    return "(" + table.columnIds().get(i) + ", +NEW." + column + ", +OLD." + column + ")";
+                })
+                .collect(Collectors.joining(", "));
+        return insertCell() + "SELECT " + changedCell("c.column1") + " FROM (VALUES " + cells + ") c WHERE iif("
+                + differ("c.column2", "c.column3") + ", " + RECORDING + "(" + WrittenText.sql("c.", List.of("column2"))
+                + ", " + table.id() + ", c.column1), 0)" + countOnConflict();
+    }
+
+    /**
+     * L2: the cell gets its own record, even if it is the only one. The row's stamp goes on saying who has inserted it, see
+     * {@link RowLookup}.
+     */
+    private String onUpdate(int column) {
+        return insertCell() + "VALUES (" + changedCell(column) + ")" + countOnConflict();
+    }
+
+    /**
+     * L10: the old row is deleted, the new one is created, the records of the cells are moved, then changes are
+     * recorded.
+     */
+    private String onMove() {
+        String row = clock.rows();
+        String isOld = clock.sameKey("", "OLD.");
+        String isNew = clock.sameKey("r.", "NEW.");
+        StringBuilder body = new StringBuilder(refuseUnfitKey());
+        // One seq for the deletion, one for the new life, then one per column, whether or not it has a record.
+        body.append(insertRow())
+                .append("SELECT " + key("NEW") + ", " + birth + ", o.n, " + next("o.cv") + ", " + self + ", " + VERSION
+                        + "(), "
+                        + seq(2 + clock.width()) + " + 1 + (o.n > 0), " + TS + "() FROM " + row + " o WHERE "
+                        + clock.sameKey("o.", "OLD.")
+                        + " ON CONFLICT DO UPDATE SET cl = " + nextLife() + ", n = excluded.n, cv = excluded.cv,"
+                        + STAMP
+                        + "; ");
+        body.append(firstSentinel());
+        body.append(insertCell())
+                .append("SELECT " + clock.keys("r.") + ", c.col, " + next("c.cv") + ", " + self
+                        + ", r.version, r.seq - (r.n > 0) + 1 + c.col, r.ts FROM " + clock.cells() + " c CROSS JOIN "
+                        + row + " r WHERE " + clock.sameKey("c.", "OLD.") + " AND c.col >= 0 AND " + isNew
+                        + " ON CONFLICT DO UPDATE SET cv = excluded.cv," + STAMP + "; ");
+        body.append("UPDATE " + row + " SET cl = cl + 1, n = 0, cv = NULL, actor = " + self + ", version = " + VERSION
+                + "(), seq = (SELECT r.seq - 1 - (r.n > 0) FROM " + row + " r WHERE " + isNew + "), ts = " + TS
+                + "() WHERE " + isOld + "; ");
+        body.append(deleteCells());
+        return body.toString();
+    }
+
+    private String changedCells() {
+        return IntStream.range(0, table.columns().size())
+                .mapToObj(i -> insertCell() + "SELECT " + changedCell(i) + " WHERE "
+                        + changed(table.columns().get(i)) + countOnConflict())
+                .collect(Collectors.joining());
+    }
+
+    private String changedCell(int column) {
+        return changedCell(String.valueOf(table.columnIds().get(column)));
+    }
+
+    private String changedCell(String id) {
+        return key("NEW") + ", " + id + ", "
+                + next("coalesce((SELECT r.cv FROM " + clock.rows() + " r WHERE " + clock.sameKey("r.", "NEW.")
+                        + " AND r.n > " + id + "), 0)")
+                + ", " + self + ", " + VERSION + "(), " + seq(1)
+                + ", " + TS + "()";
+    }
+
+    private String insertRow() {
+        return "INSERT INTO " + clock.rows() + " (" + clock.keys() + ", " + ClockTables.ROW_COLUMNS + ") ";
+    }
+
+    private String insertCell() {
+        return "INSERT INTO " + clock.cells() + " (" + clock.keys() + ", " + ClockTables.CELL_COLUMNS + ") ";
+    }
+
+    private String countOnConflict() {
+        return " ON CONFLICT DO UPDATE SET cv = " + next("cv") + "," + STAMP + "; ";
+    }
+
+    private String deleteCells() {
+        return "DELETE FROM " + clock.cells() + " WHERE " + clock.sameKey("", "OLD.") + "; ";
+    }
+
+    private String refuseUnfitKey() {
+        String nulls = table.nullableKey().stream()
+                .map(column ->
+                        refuse(SqliteMessages.nullKey(column, table.name()), "NEW." + quote(column) + " IS NULL"))
+                .collect(Collectors.joining());
+        return nulls
+                + table.key().stream()
+                        .filter(table.untyped()::contains)
+                        .map(column -> refuse(equalKeyMessage(table.name(), column), equalKey("NEW." + quote(column))))
+                        .collect(Collectors.joining());
+    }
+
+    private static String refuse(String message, String condition) {
+        return "SELECT RAISE(ABORT, " + literal(message) + ") WHERE " + condition + "; ";
+    }
+
+    /**
+     * D1: whether a key is a REAL that equals an INTEGER. SQLite treats them as the same key; other nodes may have the
+     * other one.
+     */
+    static String equalKey(String value) {
+        return "typeof(" + value + ") = 'real' AND " + value + " = CAST(" + value + " AS INTEGER)";
+    }
+
+    static String equalKeyMessage(String table, String column) {
+        return "the key column " + column + " of the replicated table " + table
+                + " must not hold a REAL that equals an INTEGER, since both are one key: write 5, not 5.0";
+    }
+
+    private String key(String version) {
+        return Sql.list(table.key(), column -> version + "." + quote(column));
+    }
+
+    private String seq(int count) {
+        return SEQ + "(" + table.id() + ", " + count + ")";
+    }
+
+    private String moved() {
+        return table.key().stream().map(this::changed).collect(Collectors.joining(" OR "));
+    }
+
+    /** L17. In a column with a type, equal values are identical, so only other columns need more than IS NOT. */
+    private String changed(String column) {
+        String now = "NEW." + quote(column);
+        String before = "OLD." + quote(column);
+        return table.untyped().contains(column) ? differ(now, before) : now + " COLLATE BINARY IS NOT " + before;
+    }
+
+    /** D2. Among equal values of one type only the two zeros can differ, and all nodes must end with the same one. */
+    private static String differ(String now, String before) {
+        return now + " COLLATE BINARY IS NOT " + before + " OR typeof(" + now + ") <> typeof(" + before
+                + ") OR (typeof(" + now + ") = 'real' AND " + now + " = 0 AND atan2(" + now + ", -1) <> atan2(" + before
+                + ", -1))";
+    }
+}

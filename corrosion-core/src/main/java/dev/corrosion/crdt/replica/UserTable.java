@@ -1,0 +1,116 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.Sql;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.store.PreparedStatements;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** A replicated table with its clock, and the SQL that writes remote changes to it. On the writer thread. */
+final class UserTable {
+
+    /** Number of column sets whose SQL is cached. */
+    private static final int MAX_UPSERTS = 256;
+
+    private final ReplicatedTable table;
+    private final ClockTables clock;
+    private final String select;
+    private final String delete;
+    private final TableChanges changes;
+    private final Map<List<String>, String> upserts = new HashMap<>();
+
+    /** @param statements prepared statements of the writer connection */
+    UserTable(PreparedStatements statements, ReplicatedTable table) {
+        this.table = table;
+        this.clock = new ClockTables(table);
+        String where = SqlNames.quote(table.name()) + " WHERE " + Sql.equalTo(table.key());
+        String columns = table.columns().isEmpty() ? "1" : Sql.names(table.columns());
+        this.select = "SELECT " + columns + " FROM " + where;
+        this.delete = "DELETE FROM " + where;
+        this.changes = new TableChanges(statements, table);
+    }
+
+    String name() {
+        return table.name();
+    }
+
+    List<String> key() {
+        return table.key();
+    }
+
+    boolean isUntyped(String column) {
+        return table.untyped().contains(column);
+    }
+
+    List<String> columns() {
+        return table.columns();
+    }
+
+    List<String> required() {
+        return table.required();
+    }
+
+    ClockTables clock() {
+        return clock;
+    }
+
+    /** Returns its changes as the running transaction sees them. */
+    TableChanges changes() {
+        return changes;
+    }
+
+    /** Returns the SQL that selects all columns of a row. */
+    String select() {
+        return select;
+    }
+
+    String delete() {
+        return delete;
+    }
+
+    /** Returns the SQL that sets these columns of a row, and creates it if it does not exist. */
+    String upsert(List<String> columns) {
+        String known = upserts.get(columns);
+        if (known != null) {
+            return known;
+        }
+        if (upserts.size() == MAX_UPSERTS) {
+            upserts.clear();
+        }
+        String made = makeUpsert(columns);
+        upserts.put(columns, made);
+        return made;
+    }
+
+    private String makeUpsert(List<String> columns) {
+        // SQLite checks NOT NULL before it finds the conflict, so required columns that are not set get their present
+        // values.
+        List<String> unchanged = table.required().stream()
+                .filter(column -> !columns.contains(column))
+                .toList();
+        String isRow = IntStream.range(0, table.key().size())
+                .mapToObj(i -> SqlNames.quote(table.key().get(i)) + " = ?" + (i + 1))
+                .collect(Collectors.joining(" AND ", " FROM " + SqlNames.quote(table.name()) + " WHERE ", ")"));
+        // The alias keeps a table named "excluded" from hiding the row of that name.
+        StringBuilder sql = new StringBuilder("INSERT INTO ")
+                .append(SqlNames.quote(table.name()))
+                .append(" AS present (")
+                .append(Sql.names(table.key()));
+        columns.forEach(column -> sql.append(", ").append(SqlNames.quote(column)));
+        unchanged.forEach(column -> sql.append(", ").append(SqlNames.quote(column)));
+        sql.append(") VALUES (").append(Sql.placeholders(table.key().size() + columns.size()));
+        unchanged.forEach(column ->
+                sql.append(", (SELECT ").append(SqlNames.quote(column)).append(isRow));
+        sql.append(") ON CONFLICT DO ");
+        if (columns.isEmpty()) {
+            return sql.append("NOTHING").toString();
+        }
+        return sql.append("UPDATE SET ")
+                .append(Sql.list(columns, column -> SqlNames.quote(column) + " = excluded." + SqlNames.quote(column)))
+                .toString();
+    }
+}

@@ -1,0 +1,10 @@
+/**
+ * The clocks of a database: triggers that record local writes, the rules for merging changes of other nodes, and reading
+ * the changes back. All of it shares the layout of the clock tables.
+ */
+@Internal
+@NullMarked
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.Internal;
+import org.jspecify.annotations.NullMarked;
