@@ -155,6 +155,10 @@ class ArchitectureTest {
             .should().dependOnClassesThat().resideInAPackage("dev.corrosion.crdt.replica");
 
     @ArchTest
+    static final ArchRule plansDoNotUseResults = noClasses().that().resideInAPackage("dev.corrosion.query.plan")
+            .should().dependOnClassesThat().resideInAPackage("dev.corrosion.query");
+
+    @ArchTest
     static final ArchRule packagesHaveNoCycles =
             slices().matching("dev.corrosion.(**)").should().beFreeOfCycles();
 

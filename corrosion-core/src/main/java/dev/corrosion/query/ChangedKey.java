@@ -1,5 +1,7 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.FromTable;
+import dev.corrosion.query.plan.KeyColumn;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

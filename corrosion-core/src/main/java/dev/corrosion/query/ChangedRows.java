@@ -1,5 +1,6 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.sql.SqlNames;
 import java.util.ArrayList;
 import java.util.Collection;

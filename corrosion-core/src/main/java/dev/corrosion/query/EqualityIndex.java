@@ -1,5 +1,7 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.Collation;
+import dev.corrosion.query.plan.Equality;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

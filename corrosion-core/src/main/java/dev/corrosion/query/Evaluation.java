@@ -1,5 +1,10 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.GroupPlan;
+import dev.corrosion.query.plan.KeyedPlan;
+import dev.corrosion.query.plan.Plan;
+import dev.corrosion.query.plan.QueryAnalysis;
+import dev.corrosion.query.plan.RerunPlan;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;

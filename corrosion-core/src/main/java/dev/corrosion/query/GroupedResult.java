@@ -1,5 +1,8 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.Collation;
+import dev.corrosion.query.plan.FromTable;
+import dev.corrosion.query.plan.GroupPlan;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

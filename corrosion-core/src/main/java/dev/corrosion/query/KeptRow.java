@@ -1,5 +1,6 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.SortOrder;
 import dev.corrosion.Row;
 import java.util.ArrayList;
 import java.util.Arrays;

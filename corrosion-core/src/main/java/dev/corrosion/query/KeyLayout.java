@@ -1,5 +1,8 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.FromTable;
+import dev.corrosion.query.plan.KeyColumn;
+import dev.corrosion.query.plan.KeyedPlan;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

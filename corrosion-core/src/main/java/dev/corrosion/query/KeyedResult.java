@@ -1,5 +1,7 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.FromTable;
+import dev.corrosion.query.plan.KeyedPlan;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.KeyColumn;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -1,5 +1,7 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.DatabaseSchema;
+import dev.corrosion.query.plan.QueryAnalysis;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;

@@ -1,5 +1,6 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.QueryAnalysis;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

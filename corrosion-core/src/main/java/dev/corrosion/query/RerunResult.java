@@ -1,5 +1,7 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.ReadSet;
+import dev.corrosion.query.plan.RerunPlan;
 import dev.corrosion.Row;
 import java.nio.ByteBuffer;
 import java.sql.Connection;

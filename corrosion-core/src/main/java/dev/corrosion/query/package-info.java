@@ -1,6 +1,6 @@
 /**
- * Incremental maintenance of query results: analysis of a SELECT, the maintained result with its changes, and the
- * routing of changed rows to the affected queries.
+ * Incremental maintenance of query results: the maintained result with its changes, and the routing
+ * of changed rows to the affected queries.
  */
 @Internal
 @NullMarked

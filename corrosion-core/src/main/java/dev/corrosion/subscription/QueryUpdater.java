@@ -4,7 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.query.ChangedRows;
 import dev.corrosion.query.Evaluation;
 import dev.corrosion.query.QueryRouter;
-import dev.corrosion.query.ReadSet;
+import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.query.RoutedChanges;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.DatabaseClosedException;

@@ -8,7 +8,7 @@ import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.query.Cause;
 import dev.corrosion.query.ChangedRows;
 import dev.corrosion.query.Evaluation;
-import dev.corrosion.query.ReadSet;
+import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.query.ResultChange;
 import dev.corrosion.query.ResultRow;
 import dev.corrosion.store.Database;

@@ -1,6 +1,6 @@
 package dev.corrosion.subscription;
 
-import dev.corrosion.query.ReadSet;
+import dev.corrosion.query.plan.ReadSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;

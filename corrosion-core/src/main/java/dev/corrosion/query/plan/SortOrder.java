@@ -1,6 +1,6 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
-import dev.corrosion.query.Program.Instruction;
+import dev.corrosion.query.plan.Program.Instruction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param terms one for each expression
  */
-record SortOrder(List<Term> terms) implements Comparator<@Nullable Object[]> {
+public record SortOrder(List<Term> terms) implements Comparator<@Nullable Object[]> {
 
     static final SortOrder NONE = new SortOrder(List.of());
 

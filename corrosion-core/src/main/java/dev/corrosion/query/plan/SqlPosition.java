@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.sql.SqlNames;

@@ -1,7 +1,7 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
-import dev.corrosion.query.SelectParts.Output;
-import dev.corrosion.query.SortOrder.Term;
+import dev.corrosion.query.plan.SelectParts.Output;
+import dev.corrosion.query.plan.SortOrder.Term;
 import dev.corrosion.query.grammar.SQLiteParser.LiteralContext;
 import dev.corrosion.query.grammar.SQLiteParser.Order_by_stmtContext;
 import dev.corrosion.query.grammar.SQLiteParser.Ordering_termContext;

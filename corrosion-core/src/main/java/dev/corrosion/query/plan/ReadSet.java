@@ -1,6 +1,6 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
-import dev.corrosion.query.Program.Instruction;
+import dev.corrosion.query.plan.Program.Instruction;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
@@ -28,7 +28,7 @@ public record ReadSet(Map<String, Set<String>> columns, boolean everything) {
     }
 
     /** Returns whether a write to these columns of a table may affect the result; null stands for all columns. */
-    boolean reads(String table, @Nullable Set<String> written) {
+    public boolean reads(String table, @Nullable Set<String> written) {
         Set<String> read = columns.get(table);
         return everything || (read != null && (written == null || !Collections.disjoint(written, read)));
     }

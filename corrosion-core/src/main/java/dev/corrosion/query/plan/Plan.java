@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Plan for keeping the result of a query up to date. */
-sealed interface Plan permits KeyedPlan, GroupPlan, RerunPlan {
+public sealed interface Plan permits KeyedPlan, GroupPlan, RerunPlan {
 
     /** Returns the tier from 1, the cheapest, to 4, which always works. */
     int tier();

@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import dev.corrosion.query.grammar.SQLiteParser.Join_clauseContext;
 import dev.corrosion.query.grammar.SQLiteParser.Join_constraintContext;

@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.sql.SqlNames;

@@ -1,7 +1,7 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.query.Program.Instruction;
+import dev.corrosion.query.plan.Program.Instruction;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlToken.Kind;

@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import dev.corrosion.query.grammar.SQLiteParser.Function_callContext;
 import dev.corrosion.query.grammar.SQLiteParser.In_tableContext;

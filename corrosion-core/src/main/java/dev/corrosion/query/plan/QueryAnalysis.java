@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
@@ -43,7 +43,7 @@ public final class QueryAnalysis {
         this.schemaVersion = schemaVersion;
     }
 
-    static QueryAnalysis of(Connection connection, DatabaseSchema schema, Statement query) throws SQLException {
+    public static QueryAnalysis of(Connection connection, DatabaseSchema schema, Statement query) throws SQLException {
         // EXPLAIN uses the schema that the connection has read last. Only reading a table makes SQLite look for a newer
         // one.
         PlainSql.number(connection, "SELECT count(*) FROM sqlite_schema");
@@ -92,7 +92,7 @@ public final class QueryAnalysis {
         return List.copyOf(found);
     }
 
-    SubscriptionPlan explain(Connection connection, DatabaseSchema schema) {
+    public SubscriptionPlan explain(Connection connection, DatabaseSchema schema) {
         SubscriptionPlan.Key key;
         try {
             key = ResultKey.of(connection, schema, this);
@@ -126,20 +126,20 @@ public final class QueryAnalysis {
         return plan.reason();
     }
 
-    Plan plan() {
+    public Plan plan() {
         return plan;
     }
 
-    RerunPlan rerun() {
+    public RerunPlan rerun() {
         return rerun;
     }
 
     /** Returns whether one of these parameters is the text {@code now}, which a function of the query may take for the current time. */
-    boolean readsClock(List<@Nullable Object> parameters) {
+    public boolean readsClock(List<@Nullable Object> parameters) {
         return readsDates && parameters.stream().anyMatch(value -> value != null && Determinism.isNow(value));
     }
 
-    long schemaVersion() {
+    public long schemaVersion() {
         return schemaVersion;
     }
 

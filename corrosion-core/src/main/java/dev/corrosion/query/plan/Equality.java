@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import dev.corrosion.sql.Affinity;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param collation collation of the comparison
  * @param constants at least one constant
  */
-record Equality(Column column, Collation collation, List<Constant> constants) {
+public record Equality(Column column, Collation collation, List<Constant> constants) {
 
     private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]{1,18}");
     private static final Pattern DIGIT = Pattern.compile("[0-9]");
@@ -35,7 +35,7 @@ record Equality(Column column, Collation collation, List<Constant> constants) {
      *
      * @param parameters parameters of the query as SQLite stores them
      */
-    Optional<List<Object>> values(List<? extends @Nullable Object> parameters) {
+    public Optional<List<Object>> values(List<? extends @Nullable Object> parameters) {
         List<Object> values = new ArrayList<>(constants.size());
         for (Constant constant : constants) {
             Object value = converted(constant.in(parameters));

@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import java.util.List;
 
@@ -8,9 +8,9 @@ import java.util.List;
  * @param columns names of the result columns
  * @param keyColumns result columns with the complete primary key of every table read; otherwise empty
  */
-record RerunPlan(String sql, List<String> columns, List<Integer> keyColumns, String reason) implements Plan {
+public record RerunPlan(String sql, List<String> columns, List<Integer> keyColumns, String reason) implements Plan {
 
-    RerunPlan because(String why) {
+    public RerunPlan because(String why) {
         return new RerunPlan(
                 sql,
                 columns,

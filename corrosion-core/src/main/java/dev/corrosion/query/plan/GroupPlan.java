@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param collations their collations
  * @param indexed whether an index finds the rows of a group
  */
-record GroupPlan(
+public record GroupPlan(
         KeyedPlan rows,
         String select,
         String groupBy,
@@ -80,12 +80,12 @@ record GroupPlan(
     }
 
     /** Returns the statement for all groups. */
-    String all() {
+    public String all() {
         return select + where(null) + groupBy;
     }
 
     /** Returns the statement for one group, whose expressions have the values of the last parameters. */
-    String one() {
+    public String one() {
         List<String> conditions = new ArrayList<>();
         for (int i = 0; i < expressions.size(); i++) {
             conditions.add("(" + expressions.get(i) + ") IS ?" + (rows.parameters() + i + 1));

@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import dev.corrosion.sql.Affinity;
 
@@ -10,4 +10,4 @@ import dev.corrosion.sql.Affinity;
  * @param hidden whether it is excluded from {@code *}
  * @param generated whether it is computed from other columns
  */
-record Column(String name, Affinity affinity, boolean hidden, boolean generated) {}
+public record Column(String name, Affinity affinity, boolean hidden, boolean generated) {}

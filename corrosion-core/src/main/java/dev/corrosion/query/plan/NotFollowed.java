@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 /**
  * A query can only be executed again; the message completes "because ...". Used as control flow by the planners, never

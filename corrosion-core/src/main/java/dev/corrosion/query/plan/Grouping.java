@@ -1,7 +1,7 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
-import dev.corrosion.query.Expressions.ResolvedColumn;
-import dev.corrosion.query.SelectParts.Output;
+import dev.corrosion.query.plan.Expressions.ResolvedColumn;
+import dev.corrosion.query.plan.SelectParts.Output;
 import dev.corrosion.query.grammar.SQLiteParser.Function_callContext;
 import dev.corrosion.query.grammar.SQLiteParser.Ordering_termContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;

@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import dev.corrosion.sql.SqlNames;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param key columns of the primary key in the order of its declaration; empty without a key, or if its collation is
  *     not built in
  */
-record Table(String name, List<Column> columns, List<KeyColumn> key) {
+public record Table(String name, List<Column> columns, List<KeyColumn> key) {
 
     Optional<Column> column(String columnName) {
         return columns.stream()

@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.PlainSql;
@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Immutable snapshot of the schema of a database. */
-final class DatabaseSchema {
+public final class DatabaseSchema {
 
     /** The schema table itself, whose root is always the first page. */
     static final String SCHEMA_TABLE = "sqlite_schema";
@@ -45,7 +45,7 @@ final class DatabaseSchema {
         return PlainSql.number(connection, "PRAGMA schema_version");
     }
 
-    static DatabaseSchema read(Connection connection) throws SQLException {
+    public static DatabaseSchema read(Connection connection) throws SQLException {
         boolean utf8 = PlainSql.texts(connection, "PRAGMA encoding").stream().anyMatch("UTF-8"::equalsIgnoreCase);
         DatabaseSchema catalog = new DatabaseSchema(version(connection), utf8);
         catalog.owners.put(1L, SCHEMA_TABLE);
@@ -79,7 +79,7 @@ final class DatabaseSchema {
         return catalog;
     }
 
-    long version() {
+    public long version() {
         return version;
     }
 

@@ -1,7 +1,7 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
-import dev.corrosion.query.Equality.Constant;
-import dev.corrosion.query.Expressions.ResolvedColumn;
+import dev.corrosion.query.plan.Equality.Constant;
+import dev.corrosion.query.plan.Expressions.ResolvedColumn;
 import dev.corrosion.query.grammar.SQLiteParser.Predicate_equalityContext;
 import dev.corrosion.query.grammar.SQLiteParser.Predicate_inContext;
 import dev.corrosion.query.grammar.SQLiteParser.Predicate_isContext;

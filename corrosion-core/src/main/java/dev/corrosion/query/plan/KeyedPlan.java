@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param conditions by position of the table, the lower-case columns that decide whether a row belongs to the result;
  *     may contain too many
  */
-record KeyedPlan(
+public record KeyedPlan(
         String select,
         String from,
         @Nullable String where,
@@ -174,7 +174,7 @@ record KeyedPlan(
      * Returns the positions of the tables whose rows are never replaced by NULLs. Their keys together identify the
      * group of a row.
      */
-    List<Integer> required() {
+    public List<Integer> required() {
         return IntStream.range(0, sources.size())
                 .filter(i -> !sources.get(i).optional())
                 .boxed()
@@ -182,12 +182,12 @@ record KeyedPlan(
     }
 
     /** Returns the statement for all rows. */
-    String all() {
+    public String all() {
         return select + from + (where == null ? "" : " WHERE " + where);
     }
 
     /** Returns the statement for the rows with certain keys of these tables, which are the last parameters. */
-    String of(List<Integer> restricted) {
+    public String of(List<Integer> restricted) {
         return select + from + " WHERE " + (where == null ? "" : where + " AND ") + keysAre(restricted);
     }
 
@@ -195,11 +195,11 @@ record KeyedPlan(
      * Returns the statement for the joined keys, whether visible or not: without result columns, but with the keys of
      * all tables.
      */
-    String allJoined() {
+    public String allJoined() {
         return joined() + (joinedWhere == null ? "" : " WHERE " + joinedWhere);
     }
 
-    String joinedOf(List<Integer> restricted) {
+    public String joinedOf(List<Integer> restricted) {
         return joined() + " WHERE " + (joinedWhere == null ? "" : joinedWhere + " AND ") + keysAre(restricted);
     }
 

@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import dev.corrosion.sql.SqlNames;
 import java.util.ArrayList;
@@ -10,7 +10,7 @@ import java.util.List;
  * @param alias name under which its columns are found
  * @param optional whether it is the right side of a LEFT JOIN, so that NULLs may replace its row
  */
-record FromTable(String alias, Table table, boolean optional) {
+public record FromTable(String alias, Table table, boolean optional) {
 
     /** Returns the key columns, separated by commas. */
     String keys() {
@@ -22,7 +22,7 @@ record FromTable(String alias, Table table, boolean optional) {
      *
      * @param firstParameter parameter number of the first column
      */
-    String keyIs(int firstParameter) {
+    public String keyIs(int firstParameter) {
         List<String> conditions = new ArrayList<>();
         for (int i = 0; i < table.key().size(); i++) {
             conditions.add(qualified(table.key().get(i)) + " = ?" + (firstParameter + i));
@@ -30,8 +30,8 @@ record FromTable(String alias, Table table, boolean optional) {
         return String.join(" AND ", conditions);
     }
 
-    /** Returns its name in {@link ChangedRows}. */
-    String tableName() {
+    /** Returns its name in {@code ChangedRows}. */
+    public String tableName() {
         return SqlNames.lower(table.name());
     }
 

@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.plan;
 
 import dev.corrosion.sql.SqlNames;
 import java.nio.ByteBuffer;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A <em>canonical</em> value is equal, by {@code equals}, for all values that SQLite considers equal under the
  * collation. SQLite also considers it equal to them, so it can replace them in a comparison.
  */
-enum Collation {
+public enum Collation {
     BINARY {
         @Override
         String canonical(String text) {
@@ -54,7 +54,7 @@ enum Collation {
     }
 
     /** @param value null, Long, Double, String, byte[] or a canonical value */
-    @Nullable Object canonical(@Nullable Object value) {
+    public @Nullable Object canonical(@Nullable Object value) {
         if (value instanceof String text) {
             return canonical(text);
         }
@@ -78,7 +78,7 @@ enum Collation {
      * Returns whether the canonical value has the described properties. It does not for text in which the driver
      * replaced invalid characters, and for NOCASE, which ignores everything after a NUL character.
      */
-    boolean isExact(@Nullable Object value) {
+    public boolean isExact(@Nullable Object value) {
         return !(value instanceof String text)
                 || (text.indexOf('\uFFFD') < 0 && (this != NOCASE || text.indexOf('\0') < 0));
     }

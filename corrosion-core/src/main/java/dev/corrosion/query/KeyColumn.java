@@ -1,4 +1,0 @@
-package dev.corrosion.query;
-
-/** Column of a primary key with its collation. */
-record KeyColumn(String name, Collation collation) {}
