@@ -1,6 +1,6 @@
 package dev.corrosion.discovery.configserver;
 
-import dev.corrosion.spring.autoconfigure.BootVersionCheck;
+import dev.corrosion.spring.autoconfigure.startup.BootVersionCheck;
 import org.springframework.boot.bootstrap.BootstrapContextClosedEvent;
 import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;
 import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.databases.DatabaseBackups;
 import dev.corrosion.Corrosion;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.actuate.CorrosionEndpoint;

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.spring.CorrosionSchema;

@@ -1,5 +1,8 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.databases.DatabaseLayout;
+import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
+import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Internal;
 import dev.corrosion.spring.CorrosionSchema;
@@ -84,7 +87,7 @@ public final class EarlyOptions {
     }
 
     /** Returns only what {@link dev.corrosion.Corrosion#preload(CorrosionOptions)} uses. */
-    static CorrosionOptions forPreload(Binder binder) {
+    public static CorrosionOptions forPreload(Binder binder) {
         CorrosionProperties properties = properties(binder);
         CorrosionOptions.Builder options =
                 CorrosionOptions.builder().database(properties.node().database());

@@ -1,5 +1,11 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
+import dev.corrosion.spring.autoconfigure.databases.DatabaseLayout;
+import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
+import dev.corrosion.spring.autoconfigure.databases.NamedDatabaseException;
+import dev.corrosion.spring.autoconfigure.databases.NamedNode;
+import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
 import dev.corrosion.CertificateSource;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Internal;
 import dev.corrosion.CorrosionException;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
@@ -11,12 +12,13 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 
 /** Condition of {@link ConditionalOnLocalNode}. */
-final class OnLocalNodeCondition extends SpringBootCondition {
+@Internal
+public final class OnLocalNodeCondition extends SpringBootCondition {
 
     private static final String PROPERTY = "corrosion.agent";
 
     /** Returns whether the application is configured to use an agent. */
-    static boolean usesAgent(Environment environment) {
+    public static boolean usesAgent(Environment environment) {
         return TestIsolation.of(environment).filter(TestIsolation::isInMemory).isEmpty()
                 && EarlyAgent.isUsed(Binder.get(environment));
     }

@@ -1,5 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
+import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.IpNetwork;

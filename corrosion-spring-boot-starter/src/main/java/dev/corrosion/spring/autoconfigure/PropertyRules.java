@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.DurationRange;
 import dev.corrosion.IpNetwork;

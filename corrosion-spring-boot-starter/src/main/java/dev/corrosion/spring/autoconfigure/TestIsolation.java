@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,7 +39,8 @@ import org.springframework.util.FileSystemUtils;
  * Keeps the context of a test away from the cluster and the files of the application: a property source overrides the properties that
  * lead there, unless the test sets them itself.
  */
-final class TestIsolation {
+@Internal
+public final class TestIsolation {
 
     private static final Logger log = LoggerFactory.getLogger(TestIsolation.class);
     private static final String SOURCE = "corrosionTestIsolation";
@@ -97,7 +99,7 @@ final class TestIsolation {
     }
 
     /** Returns the isolation of an environment, unless it is not that of a test or the test has switched it off. */
-    static Optional<TestIsolation> of(Environment environment) {
+    public static Optional<TestIsolation> of(Environment environment) {
         return find(Binder.get(environment)).filter(TestIsolation::isEnabled);
     }
 

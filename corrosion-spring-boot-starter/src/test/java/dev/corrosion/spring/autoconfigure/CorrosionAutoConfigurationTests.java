@@ -3,6 +3,8 @@ package dev.corrosion.spring.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.corrosion.spring.autoconfigure.startup.CorrosionFailureAnalyzer;
+import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;

@@ -2,6 +2,7 @@ package dev.corrosion.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.spring.autoconfigure.startup.CorrosionFailureAnalyzer;
 import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;

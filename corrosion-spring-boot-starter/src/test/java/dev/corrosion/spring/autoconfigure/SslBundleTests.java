@@ -3,6 +3,7 @@ package dev.corrosion.spring.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.spring.autoconfigure.startup.CorrosionFailureAnalyzer;
 import dev.corrosion.Corrosion;
 import dev.corrosion.tls.Tls;
 import java.io.IOException;

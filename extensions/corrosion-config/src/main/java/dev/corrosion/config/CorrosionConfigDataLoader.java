@@ -2,7 +2,7 @@ package dev.corrosion.config;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.config.ConfigTable.Entry;
-import dev.corrosion.spring.autoconfigure.BootVersionCheck;
+import dev.corrosion.spring.autoconfigure.startup.BootVersionCheck;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;

@@ -1,0 +1,154 @@
+package dev.corrosion.spring.autoconfigure.databases;
+
+import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
+import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Secrets;
+import dev.corrosion.internal.DatabaseNames;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+
+/**
+ * Configuration properties of named databases, which only their holders store and receive.
+ *
+ * @param name Name of the database for the tables of this application, such as orders. Only nodes with the same name store and
+ *     receive them. Default: the global database.
+ * @param port UDP port of the node of this database; 0 for any free port.
+ * @param secret Secret shared by the holders of this database. Default: the secret or the SSL bundle of the cluster.
+ * @param acceptedSecrets Additional secrets that are accepted from other holders while the secret of this database is replaced.
+ * @param bundle SSL bundle for the node of this database, instead of a secret. Needed if the certificate of the cluster names an
+ *     actor ID.
+ * @param held Further databases that this node holds, as a copy and for its clients. Each has a name, and optionally port, secret,
+ *     accepted-secrets and bundle.
+ * @param existingTables What to do if a table is new in a named database, and the global one has rows in a table of that name.
+ * @param forget Holders whose data is lost for good, by the IDs in the error message. If no other one is left, the database
+ *     begins empty.
+ */
+@ConfigurationProperties("corrosion.database")
+public record DatabaseProperties(
+        @Nullable String name,
+        @DefaultValue("0") int port,
+        @Nullable String secret,
+        @DefaultValue List<String> acceptedSecrets,
+        @Nullable String bundle,
+        @DefaultValue List<Held> held,
+        @DefaultValue("refuse") ExistingTables existingTables,
+        @DefaultValue List<String> forget) {
+
+    private static final int MAX_HELD = 64;
+    private static final int MAX_PORT = 0xffff;
+
+    /** Treatment of rows in the global database. */
+    public enum ExistingTables {
+        /** The database is not used, and an application does not start. */
+        REFUSE,
+        /** The rows are copied once, with what shared listeners have handled. */
+        MOVE,
+        /** The rows belong to another application, and the table begins empty. */
+        IGNORE
+    }
+
+    /**
+     * A named database.
+     *
+     * @param name Name of the database.
+     * @param port UDP port of its node; 0 for any free port.
+     * @param secret Secret shared by its holders.
+     * @param acceptedSecrets Additional secrets that are accepted from other holders.
+     * @param bundle SSL bundle for its node.
+     */
+    public record Held(
+            @DefaultValue("") String name,
+            @DefaultValue("0") int port,
+            @Nullable String secret,
+            @DefaultValue List<String> acceptedSecrets,
+            @Nullable String bundle) {
+
+        private void check(String prefix) {
+            new PropertyCheck(prefix)
+                    .require(DatabaseNames.isValid(name), "name", name, DatabaseNames.RULE)
+                    .require(
+                            !name.equals(DatabaseNames.GLOBAL),
+                            "name",
+                            name,
+                            "is the name of the database that all nodes hold: choose another one, or remove it")
+                    .atLeast("port", port, 0)
+                    .atMost("port", port, MAX_PORT)
+                    .require(
+                            secret == null || bundle == null,
+                            "bundle",
+                            String.valueOf(bundle),
+                            "cannot be combined with " + prefix + "secret")
+                    .require(
+                            secret != null || acceptedSecrets.isEmpty(),
+                            "accepted-secrets",
+                            "******",
+                            "needs " + prefix + "secret");
+            if (secret != null) {
+                checkSecret(secret, prefix + "secret");
+            }
+            acceptedSecrets.forEach(accepted -> checkSecret(accepted, prefix + "accepted-secrets"));
+        }
+
+        private static void checkSecret(String secret, String setting) {
+            if (Secrets.require(secret, setting).length() < CorrosionOptions.MIN_SECRET_LENGTH) {
+                throw new InvalidConfigurationPropertyValueException(
+                        setting,
+                        "******",
+                        "It needs at least " + CorrosionOptions.MIN_SECRET_LENGTH
+                                + " characters: create one with `openssl rand -base64 32`");
+            }
+        }
+
+        /** Omits the secrets. */
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    public static DatabaseProperties of(Binder binder) {
+        return binder.bindOrCreate("corrosion.database", DatabaseProperties.class);
+    }
+
+    /** Returns the name of the application's database; null for the global one. */
+    public @Nullable String own() {
+        return name == null || name.isEmpty() ? null : name;
+    }
+
+    boolean isUsed() {
+        return own() != null || !held.isEmpty();
+    }
+
+    /** Checks the properties, and returns the named databases, first that of the application. */
+    public List<Held> all() {
+        List<Held> all = new ArrayList<>();
+        String own = own();
+        if (own != null) {
+            all.add(new Held(own, port, secret, acceptedSecrets, bundle));
+            all.get(0).check("corrosion.database.");
+        }
+        PropertyCheck check = new PropertyCheck("corrosion.database.").atMost("held", held.size(), MAX_HELD);
+        for (int i = 0; i < held.size(); i++) {
+            Held next = held.get(i);
+            next.check("corrosion.database.held[" + i + "].");
+            check.require(
+                    all.stream().noneMatch(other -> other.name().equals(next.name())),
+                    "held[" + i + "].name",
+                    next.name(),
+                    "is named twice");
+            all.add(next);
+        }
+        return all;
+    }
+
+    /** Omits the secrets. */
+    @Override
+    public String toString() {
+        return "DatabaseProperties[name=" + name + ", held=" + held + "]";
+    }
+}

@@ -1,0 +1,258 @@
+package dev.corrosion.spring.autoconfigure.lifecycle;
+
+import dev.corrosion.AcknowledgedWrite;
+import dev.corrosion.Acknowledgement;
+import dev.corrosion.ActorId;
+import dev.corrosion.Backup;
+import dev.corrosion.BackupProgress;
+import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
+import dev.corrosion.CorrosionOptions;
+import dev.corrosion.DataSourceOptions;
+import dev.corrosion.Member;
+import dev.corrosion.NodeStatus;
+import dev.corrosion.Operations;
+import dev.corrosion.Row;
+import dev.corrosion.SchemaPlan;
+import dev.corrosion.Statement;
+import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.SubscriptionOptions;
+import dev.corrosion.SubscriptionPlan;
+import dev.corrosion.TableUpdate;
+import dev.corrosion.WriteResult;
+import dev.corrosion.internal.WriteSubmitter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.SmartLifecycle;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Sinks;
+
+/**
+ * Node of an application context. It is opened when the bean is created, so that dependent beans can use it
+ * immediately, and closed and opened again when the context is stopped and started, as for paused test contexts and
+ * before checkpoints.
+ *
+ * <p>It is the first bean to start and the last to stop. When the context is closed, the stop keeps the node open; it
+ * is closed on destruction, after all dependent beans, whose destroy methods can still write.
+ *
+ * <p>{@link #live} and {@link #members} publish the current state: they emit nothing while the node is closed and
+ * continue with the next one. Subscriptions and updates publish individual changes and complete when the node is
+ * closed; use a durable subscription to resume.
+ */
+public final class RestartableCorrosion implements Corrosion, WriteSubmitter, SmartLifecycle {
+
+    private final Supplier<Corrosion> opener;
+    private final BooleanSupplier endsForGood;
+    private final Supplier<Optional<String>> pending;
+    private final Sinks.Many<Optional<Corrosion>> nodes = Sinks.many().replay().latest();
+    private final RestartableOperations operations =
+            new RestartableOperations(() -> current().operations());
+    private volatile @Nullable Corrosion node;
+    private boolean closed;
+
+    /** Revocations by {@link #revoke}, which also apply to the next node. */
+    private final Set<String> revoked = new LinkedHashSet<>();
+
+    /**
+     * Opens the first node.
+     *
+     * @param opener opens a node; called again after the previous one has been closed
+     * @param endsForGood returns whether a stop is followed by {@link #close}
+     */
+    public RestartableCorrosion(Supplier<Corrosion> opener, BooleanSupplier endsForGood) {
+        this(opener, endsForGood, Optional::empty);
+    }
+
+    /** @param pending returns a reason for which the node is unavailable although it may not say so itself */
+    public RestartableCorrosion(Supplier<Corrosion> opener, BooleanSupplier endsForGood, Supplier<Optional<String>> pending) {
+        this.pending = pending;
+        this.opener = opener;
+        this.endsForGood = endsForGood;
+        start();
+    }
+
+    @Override
+    public Backup backup(Path target) {
+        return current().backup(target);
+    }
+
+    @Override
+    public Backup backup(Path target, BackupProgress progress) {
+        return current().backup(target, progress);
+    }
+
+    @Override
+    public synchronized void start() {
+        if (closed) {
+            throw new CorrosionException(
+                    "The node is closed and cannot be started again; create a new application context");
+        }
+        if (node == null) {
+            Corrosion opened = opener.get();
+            if (!revoked.isEmpty()) {
+                opened.revoke(revoked);
+            }
+            node = opened;
+            operations.opened(opened.operations());
+            nodes.tryEmitNext(Optional.of(opened)).orThrow();
+        }
+    }
+
+    @Override
+    public synchronized void stop() {
+        if (!endsForGood.getAsBoolean()) {
+            closeNode();
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return node != null;
+    }
+
+    @Override
+    public int getPhase() {
+        return Integer.MIN_VALUE;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (!closed) {
+            closed = true;
+            closeNode();
+            nodes.tryEmitComplete().orThrow();
+        }
+    }
+
+    private void closeNode() {
+        Corrosion open = node;
+        if (open != null) {
+            node = null;
+            nodes.tryEmitNext(Optional.empty()).orThrow();
+            open.close();
+        }
+    }
+
+    /** Returns the open node. */
+    Corrosion current() {
+        Corrosion open = node;
+        if (open == null) {
+            throw new CorrosionException("The node is closed because its application context was stopped or closed");
+        }
+        return open;
+    }
+
+    private <T> Flux<T> acrossRestarts(Function<Corrosion, Flux<T>> source) {
+        return nodes.asFlux().switchMap(now -> now.map(source).orElseGet(Flux::never));
+    }
+
+    @Override
+    public ActorId actorId() {
+        return current().actorId();
+    }
+
+    @Override
+    public WriteResult write(Statement... statements) {
+        return current().write(statements);
+    }
+
+    @Override
+    public @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
+        return current() instanceof WriteSubmitter submitter ? submitter.submit(statements) : null;
+    }
+
+    @Override
+    public AcknowledgedWrite write(Acknowledgement wanted, Statement... statements) {
+        return current().write(wanted, statements);
+    }
+
+    @Override
+    public void await(ActorId actorId, long version, Duration timeout) {
+        current().await(actorId, version, timeout);
+    }
+
+    @Override
+    public List<Row> query(Statement statement) {
+        return current().query(statement);
+    }
+
+    @Override
+    public void forEachRow(Statement statement, Consumer<Row> action) {
+        current().forEachRow(statement, action);
+    }
+
+    @Override
+    public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
+        return Flux.defer(() -> current().subscribe(statement, options));
+    }
+
+    @Override
+    public Optional<Statement> subscription(UUID subscription) {
+        return current().subscription(subscription);
+    }
+
+    @Override
+    public Flux<TableUpdate> updates(String table) {
+        return Flux.defer(() -> current().updates(table));
+    }
+
+    @Override
+    public SubscriptionPlan explain(Statement statement) {
+        return current().explain(statement);
+    }
+
+    @Override
+    public Flux<List<Row>> live(Statement statement) {
+        return acrossRestarts(open -> open.live(statement));
+    }
+
+    @Override
+    public Flux<List<Member>> members() {
+        return acrossRestarts(Corrosion::members);
+    }
+
+    @Override
+    public DataSource dataSource(DataSourceOptions options) {
+        return new RestartableDataSource(this, options);
+    }
+
+    @Override
+    public Optional<String> unavailable() {
+        Corrosion open = node;
+        return open == null ? Optional.empty() : pending.get().or(open::unavailable);
+    }
+
+    @Override
+    public NodeStatus status() {
+        return current().status();
+    }
+
+    @Override
+    public SchemaPlan migrate(List<CorrosionOptions.SchemaSource> schema, boolean allowDestructive) {
+        return current().migrate(schema, allowDestructive);
+    }
+
+    @Override
+    public synchronized void revoke(Collection<String> entries) {
+        current().revoke(entries);
+        revoked.addAll(entries);
+    }
+
+    @Override
+    public Operations operations() {
+        return operations;
+    }
+}

@@ -1,0 +1,151 @@
+package dev.corrosion.spring.autoconfigure.startup;
+
+import dev.corrosion.spring.autoconfigure.databases.NamedDatabaseException;
+import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
+import dev.corrosion.spring.autoconfigure.lifecycle.SchemaDryRunException;
+import dev.corrosion.CorrosionException;
+import dev.corrosion.InsecureClusterException;
+import dev.corrosion.SchemaException;
+import dev.corrosion.UnusableSecretException;
+import dev.corrosion.spring.listener.InvalidListenerException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.context.ApplicationContextException;
+
+/** Explains why the node failed to start and how to correct it. */
+public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
+
+    private static final List<String> NODE_BEANS = List.of("corrosion", "corrosionOptions", "corrosionNamedDatabases");
+
+    /** Maximum number of causes to examine. */
+    private static final int MAX_CAUSES = 32;
+
+    @Override
+    public @Nullable FailureAnalysis analyze(Throwable failure) {
+        List<Throwable> causes = causes(failure);
+        Throwable root = causes.get(causes.size() - 1);
+        if (root instanceof BootVersionCheck.Refusal refusal) {
+            return new FailureAnalysis(refusal.description, BootVersionCheck.ADVICE, refusal);
+        }
+        if (!BootVersionCheck.isSupported() && lacksLibrary(causes)) {
+            return new FailureAnalysis(BootVersionCheck.requirement() + ": " + root, BootVersionCheck.ADVICE, failure);
+        }
+        Optional<UnusableSecretException> secret = causes.stream()
+                .filter(UnusableSecretException.class::isInstance)
+                .map(UnusableSecretException.class::cast)
+                .findFirst();
+        if (secret.isPresent()) {
+            return ofSecret(secret.get());
+        }
+        Optional<CorrosionException> known = causes.stream()
+                .filter(CorrosionException.class::isInstance)
+                .map(CorrosionException.class::cast)
+                .findFirst();
+        if (known.orElse(null) instanceof NamedDatabaseException named) {
+            return new FailureAnalysis(named.problem(), named.action(), named);
+        }
+        String action = known.map(CorrosionFailureAnalyzer::actionByType).orElse(null);
+        if (known.isPresent() && action != null) {
+            return analysis(known.get(), action);
+        }
+        // A failing query in an application runner is a CorrosionException, too; its stack trace is more helpful than
+        // an analysis.
+        if (known.isPresent() && causes.stream().anyMatch(CorrosionFailureAnalyzer::servesHttp)) {
+            return new FailureAnalysis(
+                    "The HTTP API of Corrosion failed to start: " + known.get().getMessage(),
+                    "Correct the property named above, or remove corrosion.http.* to start without the HTTP API.",
+                    known.get());
+        }
+        if (causes.stream().noneMatch(CorrosionFailureAnalyzer::opensTheNode)) {
+            return null;
+        }
+        Optional<String> found = OpeningFailure.action(causes);
+        if (known.isPresent()) {
+            return analysis(
+                    known.get(),
+                    found.orElse(
+                            "Check that corrosion.node.data-directory is writable and not used by another node, and"
+                                    + " that corrosion.cluster.host and corrosion.cluster.port can be bound."));
+        }
+        return found.map(what -> analysis(causes.get(causes.size() - 1), what)).orElse(null);
+    }
+
+    /** Returns whether a bean of Corrosion needs a class or method that does not exist. */
+    private static boolean lacksLibrary(List<Throwable> causes) {
+        return causes.stream().anyMatch(LinkageError.class::isInstance)
+                && causes.stream()
+                        .map(cause -> String.valueOf(cause.getMessage()))
+                        .anyMatch(text -> text.contains("dev.corrosion.") || text.contains("'corrosion"));
+    }
+
+    private static FailureAnalysis ofSecret(UnusableSecretException cause) {
+        return new FailureAnalysis(
+                "The Corrosion node refuses to start with an unusable secret: " + cause.getMessage(),
+                "Correct the value of " + cause.setting()
+                        + ", or define the environment variable or property to which it refers.",
+                cause);
+    }
+
+    private static @Nullable String actionByType(CorrosionException cause) {
+        if (cause instanceof InsecureClusterException) {
+            return "Set corrosion.security.secret to the same value on all nodes (at least 16 characters, for example"
+                    + " from `openssl rand -base64 32`), or set corrosion.security.bundle to an SSL bundle with a"
+                    + " certificate from an authority that all nodes trust, or set corrosion.cluster.host=127.0.0.1 to"
+                    + " listen on this machine only.";
+        }
+        if (cause instanceof SchemaDryRunException dryRun) {
+            return dryRun.action();
+        }
+        if (cause instanceof SchemaException) {
+            return "Correct the schema named above (corrosion.schema.locations or a CorrosionSchema bean). The database was"
+                    + " not changed.";
+        }
+        if (cause instanceof InvalidListenerException) {
+            return "Correct the method named above or its @CorrosionListener annotation, or set"
+                    + " corrosion.listener.enabled=false to start without listeners.";
+        }
+        return cause instanceof NotReadyException notReady ? notReady.action() : null;
+    }
+
+    private static FailureAnalysis analysis(Throwable cause, String action) {
+        if (cause instanceof SchemaDryRunException
+                || cause instanceof NotReadyException
+                || cause instanceof InvalidListenerException) {
+            return new FailureAnalysis(String.valueOf(cause.getMessage()), action, cause);
+        }
+        StringBuilder description = new StringBuilder("The Corrosion node could not be opened: ");
+        description.append(cause instanceof CorrosionException ? cause.getMessage() : cause.toString());
+        Throwable reason = cause.getCause();
+        if (reason != null
+                && reason.getMessage() != null
+                && !description.toString().contains(reason.getMessage())) {
+            description.append(" (").append(reason.getMessage()).append(')');
+        }
+        return new FailureAnalysis(description.toString(), action, cause);
+    }
+
+    /** Returns whether the HTTP API failed, when its beans were created or its port was opened. */
+    private static boolean servesHttp(Throwable failure) {
+        return failure instanceof BeanCreationException creation
+                ? String.valueOf(creation.getBeanName()).startsWith("corrosionHttp")
+                : failure instanceof ApplicationContextException
+                        && String.valueOf(failure.getMessage()).contains("'corrosionHttp");
+    }
+
+    private static boolean opensTheNode(Throwable failure) {
+        return failure instanceof BeanCreationException creation && NODE_BEANS.contains(creation.getBeanName());
+    }
+
+    private static List<Throwable> causes(Throwable failure) {
+        List<Throwable> causes = new ArrayList<>();
+        for (Throwable t = failure; t != null && causes.size() < MAX_CAUSES; t = t.getCause()) {
+            causes.add(t);
+        }
+        return causes;
+    }
+}

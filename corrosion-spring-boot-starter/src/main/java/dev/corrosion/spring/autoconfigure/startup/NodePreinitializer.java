@@ -1,0 +1,32 @@
+package dev.corrosion.spring.autoconfigure.startup;
+
+import dev.corrosion.spring.autoconfigure.EarlyOptions;
+import dev.corrosion.Corrosion;
+import java.lang.ref.WeakReference;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.preinitialize.BackgroundPreinitializer;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/**
+ * Loads native libraries and ciphers, and derives the key of the cluster, in the background while Spring Boot prepares the
+ * context, on machines with more than one processor. Failures are ignored here and reported when the node is opened.
+ */
+final class NodePreinitializer implements BackgroundPreinitializer {
+
+    /** Weak, since Spring Boot does not run preinitializers on a single processor. */
+    private static volatile WeakReference<@Nullable Environment> starting = new WeakReference<>(null);
+
+    /** Sets the properties of the application that is starting; null if it has no node. */
+    static void prepareFor(@Nullable Environment environment) {
+        starting = new WeakReference<>(environment);
+    }
+
+    @Override
+    public void preinitialize() {
+        Environment environment = starting.get();
+        if (environment != null) {
+            Corrosion.preload(EarlyOptions.forPreload(Binder.get(environment)));
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package dev.corrosion.spring.autoconfigure.startup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
+import org.springframework.mock.env.MockEnvironment;
+
+class NodePreinitializerTests {
+
+    private final Path key;
+    private final MockEnvironment environment = new MockEnvironment();
+
+    NodePreinitializerTests(@TempDir Path directory) {
+        key = directory.resolve("corrosion.db.key");
+        environment
+                .withProperty("corrosion.node.data-directory", directory.toString())
+                .withProperty("corrosion.security.secret", "a secret that only this test uses");
+    }
+
+    private void preinitialize() {
+        new PreinitializerSwitch().postProcessEnvironment(environment, new SpringApplication());
+        new NodePreinitializer().preinitialize();
+    }
+
+    @Test
+    void derivesTheKeyOfTheCluster() {
+        preinitialize();
+        assertThat(key).exists();
+    }
+
+    @Test
+    void doesNothingForApplicationsWithoutNode() {
+        environment.withProperty("corrosion.enabled", "false");
+        preinitialize();
+        assertThat(key).doesNotExist();
+    }
+
+    @Test
+    void doesNothingForApplicationsWithAgent() {
+        environment.withProperty("corrosion.agent", "http://127.0.0.1:1");
+        preinitialize();
+        assertThat(key).doesNotExist();
+    }
+}
