@@ -2,6 +2,8 @@ package dev.corrosion.postgres.sql;
 
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
 
+import dev.corrosion.postgres.sql.routines.Errors;
+import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.type.PgType;
 import java.time.ZoneId;

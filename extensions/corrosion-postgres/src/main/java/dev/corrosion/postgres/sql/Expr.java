@@ -5,6 +5,10 @@ import static dev.corrosion.postgres.type.PgType.INT4;
 import static dev.corrosion.postgres.type.PgType.TEXT;
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
 
+import dev.corrosion.postgres.sql.routines.Errors;
+import dev.corrosion.postgres.sql.routines.Lists;
+import dev.corrosion.postgres.sql.routines.Routine;
+import dev.corrosion.postgres.sql.routines.Types;
 import dev.corrosion.postgres.type.PgType;
 import java.util.List;
 import java.util.function.Predicate;
@@ -102,7 +106,7 @@ sealed interface Expr {
         }
     }
 
-    /** Value in any form that applications store, brought to that of {@link Values}. A negative scale is none. */
+    /** Value in any form that applications store, brought to that of {@code Values}. A negative scale is none. */
     record Stored(Expr value, PgType type, int scale) implements Expr {
         static Expr of(Expr value, int scale) {
             return Types.hasForms(value.type()) ? new Stored(value, value.type(), scale) : value;
@@ -114,7 +118,7 @@ sealed interface Expr {
         }
     }
 
-    /** Operator, function or cast from {@link Routines}. */
+    /** Operator, function or cast from {@code Routines}. */
     record Call(Routine routine, List<Expr> parts) implements Expr {
         @Override
         public PgType type() {

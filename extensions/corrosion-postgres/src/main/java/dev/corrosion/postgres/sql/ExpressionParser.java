@@ -1,5 +1,7 @@
 package dev.corrosion.postgres.sql;
 
+import dev.corrosion.postgres.sql.routines.Errors;
+import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.sql.Syntax.Operator;
 import dev.corrosion.postgres.sql.Syntax.Value;
 import java.util.ArrayList;

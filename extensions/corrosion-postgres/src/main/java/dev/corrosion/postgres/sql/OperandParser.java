@@ -2,6 +2,8 @@ package dev.corrosion.postgres.sql;
 
 import static dev.corrosion.postgres.type.PgType.BOOL;
 
+import dev.corrosion.postgres.sql.routines.Errors;
+import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.sql.Syntax.Call;
 import dev.corrosion.postgres.sql.Syntax.Cast;
 import dev.corrosion.postgres.sql.Syntax.Literal;

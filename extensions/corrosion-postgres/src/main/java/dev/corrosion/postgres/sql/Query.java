@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.sql;
 
+import dev.corrosion.postgres.sql.routines.Lists;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

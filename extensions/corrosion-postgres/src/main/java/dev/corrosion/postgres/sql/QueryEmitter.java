@@ -3,6 +3,7 @@ package dev.corrosion.postgres.sql;
 import static dev.corrosion.postgres.type.PgType.BOOL;
 import static dev.corrosion.postgres.type.PgType.JSONB;
 
+import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.sql.SqlNames;
 import java.util.List;
 import java.util.StringJoiner;

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.sql;
 
+import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.sql.Syntax.From;
 import dev.corrosion.postgres.sql.Syntax.Side;
 import dev.corrosion.postgres.sql.Syntax.Statement;

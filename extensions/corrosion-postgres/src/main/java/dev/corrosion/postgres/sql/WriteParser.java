@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.sql;
 
+import dev.corrosion.postgres.sql.routines.Errors;
 import java.util.List;
 
 /** Reads INSERT, UPDATE and DELETE. */

@@ -1,4 +1,4 @@
-package dev.corrosion.postgres.sql;
+package dev.corrosion.postgres.sql.routines;
 
 import dev.corrosion.postgres.type.Interval;
 import dev.corrosion.postgres.type.PgException;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param strict whether the body is skipped, and the result null, if an argument is null
  * @param template SQL with #1, #2 and so on for the arguments and #0 for the call of the body
  */
-record Routine(
+public record Routine(
         int id,
         String name,
         List<PgType> parameters,
@@ -34,7 +34,7 @@ record Routine(
         @Nullable Body body) {
 
     /** SQL function that runs a body. */
-    static final String CALL = "postgres";
+    public static final String CALL = "postgres";
 
     /** Calculation in Java, with the classes of {@link Values}. */
     @FunctionalInterface
@@ -42,16 +42,16 @@ record Routine(
         @Nullable Object apply(Arguments arguments);
     }
 
-    boolean accepts(int count) {
+    public boolean accepts(int count) {
         return variadic ? count >= parameters.size() : count == parameters.size();
     }
 
-    PgType parameter(int index) {
+    public PgType parameter(int index) {
         return parameters.get(Math.min(index, parameters.size() - 1));
     }
 
     /** Writes a call. A template beside a body is a shortcut that repeats the arguments, so they must be cheap. */
-    String sql(List<String> arguments, boolean cheap) {
+    public String sql(List<String> arguments, boolean cheap) {
         String form = body == null || cheap ? template : "#0";
         StringBuilder sql = new StringBuilder();
         for (int i = 0; i < form.length(); i++) {
@@ -69,7 +69,7 @@ record Routine(
     }
 
     /** Runs the body with values of SQLite. */
-    @Nullable Object run(List<@Nullable Object> values) {
+    public @Nullable Object run(List<@Nullable Object> values) {
         try {
             return body == null || (strict && values.contains(null))
                     ? null

@@ -1,4 +1,4 @@
-package dev.corrosion.postgres.sql;
+package dev.corrosion.postgres.sql.routines;
 
 import static dev.corrosion.postgres.type.PgType.DATE;
 import static dev.corrosion.postgres.type.PgType.INTERVAL;
@@ -6,7 +6,7 @@ import static dev.corrosion.postgres.type.PgType.TIME;
 import static dev.corrosion.postgres.type.PgType.TIMESTAMP;
 import static dev.corrosion.postgres.type.PgType.TIMESTAMPTZ;
 
-import dev.corrosion.postgres.sql.Routine.Arguments;
+import dev.corrosion.postgres.sql.routines.Routine.Arguments;
 import dev.corrosion.postgres.type.Interval;
 import dev.corrosion.postgres.type.PgType;
 import dev.corrosion.postgres.type.TimeZones;

@@ -1,4 +1,4 @@
-package dev.corrosion.postgres.sql;
+package dev.corrosion.postgres.sql.routines;
 
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
 
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * only the analysis uses with {@code $}. The last parameter may end with {@code ...}, or be the session's {@code zone}.
  * A question mark at the end says that the body is called for nulls too. {@code T} is the type given to {@link #of}.
  */
-final class Routines {
+public final class Routines {
     private static final List<Routine> ALL = new ArrayList<>();
     private static final Map<String, List<Routine>> NAMED = new HashMap<>();
 
@@ -38,15 +38,15 @@ final class Routines {
         this.variable = variable;
     }
 
-    static Routine byId(int id) {
+    public static Routine byId(int id) {
         return ALL.get(id);
     }
 
-    static List<Routine> named(String name) {
+    public static List<Routine> named(String name) {
         return NAMED.getOrDefault(name, List.of());
     }
 
-    static @Nullable Routine exact(String name, List<PgType> parameters) {
+    public static @Nullable Routine exact(String name, List<PgType> parameters) {
         for (Routine routine : named(name)) {
             if (routine.parameters().equals(parameters)) {
                 return routine;

@@ -1,4 +1,4 @@
-package dev.corrosion.postgres.sql;
+package dev.corrosion.postgres.sql.routines;
 
 import static dev.corrosion.postgres.type.PgType.FLOAT8;
 
@@ -11,7 +11,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 
 /** Arithmetic of the type numeric. A result that cannot be exact has 16 significant digits or more, as in PostgreSQL. */
-final class Decimals {
+public final class Decimals {
     private static final int SIGNIFICANT = 16;
     private static final int MAX_DIGITS = 2000;
 
@@ -21,7 +21,7 @@ final class Decimals {
     private static final int RELIABLE = 75;
 
     /** Places of the groups of twelve digits into which a value is split for a sum in a window. */
-    static final List<Integer> PARTS = List.of(12, 0, -12, -24, -36);
+    public static final List<Integer> PARTS = List.of(12, 0, -12, -24, -36);
 
     private Decimals() {}
 
@@ -31,7 +31,7 @@ final class Decimals {
         return (place == PARTS.get(0) ? digits : digits.remainder(BigInteger.TEN.pow(12))).longValueExact();
     }
 
-    static long millionths(BigDecimal value) {
+    public static long millionths(BigDecimal value) {
         Errors.refuse(
                 value.stripTrailingZeros().scale() > 6 || value.precision() - value.scale() > 12,
                 "RANGE over values with so many digits",
@@ -48,7 +48,7 @@ final class Decimals {
         return round(sum, a.whole(0));
     }
 
-    static BigDecimal of(Object value) {
+    public static BigDecimal of(Object value) {
         if (value instanceof Long whole) {
             return BigDecimal.valueOf(whole);
         }

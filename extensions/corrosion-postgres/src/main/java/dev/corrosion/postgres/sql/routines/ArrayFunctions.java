@@ -1,10 +1,10 @@
-package dev.corrosion.postgres.sql;
+package dev.corrosion.postgres.sql.routines;
 
 import static dev.corrosion.postgres.type.PgType.BOOL;
 import static dev.corrosion.postgres.type.PgType.BYTEA;
 import static dev.corrosion.postgres.type.PgType.JSON;
 
-import dev.corrosion.postgres.sql.Routine.Arguments;
+import dev.corrosion.postgres.sql.routines.Routine.Arguments;
 import dev.corrosion.postgres.type.JsonArray;
 import dev.corrosion.postgres.type.PgType;
 import java.util.Arrays;

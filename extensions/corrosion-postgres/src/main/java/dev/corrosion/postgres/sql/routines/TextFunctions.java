@@ -1,10 +1,10 @@
-package dev.corrosion.postgres.sql;
+package dev.corrosion.postgres.sql.routines;
 
 import static dev.corrosion.postgres.type.PgType.TEXT;
 
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.catalog.Identifiers;
-import dev.corrosion.postgres.sql.Routine.Arguments;
+import dev.corrosion.postgres.sql.routines.Routine.Arguments;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.sql.SqlNames;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Operators and functions of texts and bytes. */
-final class TextFunctions {
+public final class TextFunctions {
     private TextFunctions() {}
 
     static void addTo(Routines table) {
@@ -173,7 +173,7 @@ final class TextFunctions {
     }
 
     /** Converts a pattern of LIKE to one of GLOB, since the LIKE of SQLite ignores case. */
-    static String glob(String like, String escape) {
+    public static String glob(String like, String escape) {
         Errors.require(escape.length() <= 1, "22025", "the escape of LIKE must be one character");
         StringBuilder glob = new StringBuilder();
         for (int i = 0; i < like.length(); i++) {

@@ -1,4 +1,4 @@
-package dev.corrosion.postgres.sql;
+package dev.corrosion.postgres.sql.routines;
 
 import static dev.corrosion.postgres.type.PgType.BOOL;
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;

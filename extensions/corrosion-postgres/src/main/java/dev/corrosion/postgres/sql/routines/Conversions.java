@@ -1,4 +1,4 @@
-package dev.corrosion.postgres.sql;
+package dev.corrosion.postgres.sql.routines;
 
 import static dev.corrosion.postgres.type.PgType.DATE;
 import static dev.corrosion.postgres.type.PgType.FLOAT4;
@@ -9,7 +9,7 @@ import static dev.corrosion.postgres.type.PgType.NUMERIC;
 import static dev.corrosion.postgres.type.PgType.TEXT;
 import static dev.corrosion.postgres.type.PgType.TIMESTAMPTZ;
 
-import dev.corrosion.postgres.sql.Routine.Arguments;
+import dev.corrosion.postgres.sql.routines.Routine.Arguments;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import java.math.BigDecimal;

@@ -1,4 +1,4 @@
-package dev.corrosion.postgres.sql;
+package dev.corrosion.postgres.sql.routines;
 
 import static dev.corrosion.postgres.type.PgType.FLOAT4;
 import static dev.corrosion.postgres.type.PgType.FLOAT8;
@@ -7,7 +7,7 @@ import static dev.corrosion.postgres.type.PgType.INT4;
 import static dev.corrosion.postgres.type.PgType.INT8;
 import static dev.corrosion.postgres.type.PgType.NUMERIC;
 
-import dev.corrosion.postgres.sql.Routine.Arguments;
+import dev.corrosion.postgres.sql.routines.Routine.Arguments;
 import dev.corrosion.postgres.type.PgType;
 import java.math.BigDecimal;
 import java.math.BigInteger;

@@ -1,9 +1,9 @@
-package dev.corrosion.postgres.sql;
+package dev.corrosion.postgres.sql.routines;
 
 import static dev.corrosion.postgres.type.PgType.JSON;
 import static dev.corrosion.postgres.type.PgType.JSONB;
 
-import dev.corrosion.postgres.sql.Routine.Arguments;
+import dev.corrosion.postgres.sql.routines.Routine.Arguments;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import java.time.ZoneId;

@@ -1,4 +1,4 @@
-package dev.corrosion.postgres.sql;
+package dev.corrosion.postgres.sql.routines;
 
 import static dev.corrosion.postgres.type.PgType.BYTEA;
 import static dev.corrosion.postgres.type.PgType.DATE;
@@ -21,16 +21,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Rules of PostgreSQL about which types go together. */
-final class Types {
+public final class Types {
     /** Each type converts to the later ones without a cast. */
-    static final List<PgType> NUMBERS = List.of(INT2, INT4, INT8, NUMERIC, FLOAT4, FLOAT8);
+    public static final List<PgType> NUMBERS = List.of(INT2, INT4, INT8, NUMERIC, FLOAT4, FLOAT8);
 
-    static final List<PgType> TIMES = List.of(DATE, TIMESTAMP, TIMESTAMPTZ);
+    public static final List<PgType> TIMES = List.of(DATE, TIMESTAMP, TIMESTAMPTZ);
 
     private Types() {}
 
     /** Returns the type whose operators and functions a type uses. */
-    static PgType base(PgType type) {
+    public static PgType base(PgType type) {
         return switch (type) {
             case VARCHAR, BPCHAR, NAME, CHAR, PG_NODE_TREE, ACLITEM -> TEXT;
             case OID, XID -> INT8;
@@ -42,23 +42,23 @@ final class Types {
         };
     }
 
-    static boolean isInteger(PgType type) {
+    public static boolean isInteger(PgType type) {
         return type == INT2 || type == INT4 || base(type) == INT8;
     }
 
-    static boolean isArray(PgType type) {
+    public static boolean isArray(PgType type) {
         return base(type).element() != null;
     }
 
     /** Returns the type of the elements; {@code UNKNOWN} if it is no array. */
-    static PgType element(PgType type) {
+    public static PgType element(PgType type) {
         PgType element = type.element();
         return element != null
                 ? element
                 : type == PgType.INT2VECTOR ? INT2 : type == PgType.OIDVECTOR ? PgType.OID : UNKNOWN;
     }
 
-    static PgType array(PgType element) {
+    public static PgType array(PgType element) {
         PgType array = base(element) == UNKNOWN ? PgType.TEXT_ARRAY : element.array();
         if (array == null || element == BYTEA) {
             throw Errors.unsupported("an array of " + element.typeName(), "use rows or JSON");
@@ -67,17 +67,17 @@ final class Types {
     }
 
     /** Returns whether applications store the same value in several forms. */
-    static boolean hasForms(PgType type) {
+    public static boolean hasForms(PgType type) {
         return TIMES.contains(type) || type == TIME || type == NUMERIC || type == JSONB || type == INTERVAL;
     }
 
-    /** Returns whether SQLite needs a collation of {@link SqlFunctions} to compare values. */
-    static boolean isCollated(PgType type) {
+    /** Returns whether SQLite needs a collation of {@code SqlFunctions} to compare values. */
+    public static boolean isCollated(PgType type) {
         return type == NUMERIC || type == JSONB || type == INTERVAL || isArray(type);
     }
 
     /** Returns whether PostgreSQL converts a value without a cast. */
-    static boolean widens(PgType from, PgType to) {
+    public static boolean widens(PgType from, PgType to) {
         if (isArray(from) && isArray(to)) {
             return widens(element(from), element(to));
         }
@@ -87,7 +87,7 @@ final class Types {
     }
 
     /** Returns the type to which both convert; null if there is none. */
-    static @Nullable PgType common(PgType first, PgType second) {
+    public static @Nullable PgType common(PgType first, PgType second) {
         if (first == second) {
             return first;
         } else if (base(first) == UNKNOWN || base(second) == UNKNOWN) {

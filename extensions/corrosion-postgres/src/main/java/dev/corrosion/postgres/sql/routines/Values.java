@@ -1,4 +1,4 @@
-package dev.corrosion.postgres.sql;
+package dev.corrosion.postgres.sql.routines;
 
 import static dev.corrosion.postgres.type.PgType.BOOL;
 import static dev.corrosion.postgres.type.PgType.BYTEA;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Converts between the values of SQLite and those with which routines calculate. All forms that applications store are
  * read, and one is written: the digits of a numeric as text, times as their ISO text, instants in UTC, arrays as JSON.
  */
-final class Values {
+public final class Values {
     /** Types that have functions of their own; the others use those of their {@link Types#base}. */
     static final List<PgType> SCALARS = List.of(
             TEXT,
@@ -67,7 +67,7 @@ final class Values {
     private Values() {}
 
     /** Reads a literal to a value of SQLite. */
-    static Object parse(PgType type, String text, ZoneId zone) {
+    public static Object parse(PgType type, String text, ZoneId zone) {
         Object value = type.parse(text, zone);
         Object exact = type == NUMERIC ? text.strip().replace("_", "") : value;
         return Types.hasForms(type) || type == PgType.JSONB_ARRAY
@@ -89,7 +89,7 @@ final class Values {
         return ByteBuffer.wrap(type.encode(value, true));
     }
 
-    static Object read(PgType type, Object value) {
+    public static Object read(PgType type, Object value) {
         return switch (Types.base(type)) {
             case TEXT, JSON -> value instanceof String ? value : text(TEXT, value, ZoneOffset.UTC);
             case INT2, INT4, INT8 ->
@@ -176,7 +176,7 @@ final class Values {
 
     /** Compares values of Java in the order of PostgreSQL, with nulls last. */
     @SuppressWarnings("unchecked")
-    static int compare(PgType type, @Nullable Object first, @Nullable Object second) {
+    public static int compare(PgType type, @Nullable Object first, @Nullable Object second) {
         if (first == null || second == null) {
             return Boolean.compare(first == null, second == null);
         } else if (type == JSONB) {
