@@ -1,6 +1,12 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.cli.backup.BackupCommand;
+import dev.corrosion.cli.backup.RestoreCommand;
+import dev.corrosion.cli.config.ConfigCommand;
+import dev.corrosion.cli.data.ExportCommand;
+import dev.corrosion.cli.data.ImportCommand;
+import dev.corrosion.cli.support.Terminal;
 import dev.corrosion.internal.NoAgentException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

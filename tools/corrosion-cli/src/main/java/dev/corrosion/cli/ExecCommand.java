@@ -2,6 +2,7 @@ package dev.corrosion.cli;
 
 import dev.corrosion.Row;
 import dev.corrosion.WriteResult;
+import dev.corrosion.cli.support.AgentCommand;
 import dev.corrosion.client.CorrosionClient;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -18,7 +19,7 @@ final class ExecCommand extends AgentCommand {
     private final SqlArguments sql = new SqlArguments();
 
     @Override
-    int run(CorrosionClient client) throws Exception {
+    protected int run(CorrosionClient client) throws Exception {
         WriteResult result = client.write(sql.statement());
         List<Row> returned = result.returned().get(0);
         if (!returned.isEmpty()) {

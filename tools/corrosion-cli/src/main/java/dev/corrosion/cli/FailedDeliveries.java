@@ -3,6 +3,8 @@ package dev.corrosion.cli;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.cli.support.AgentCommand;
+import dev.corrosion.cli.support.ListCommand;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.delivery.DeliveryTables;
 import java.util.List;
@@ -35,12 +37,12 @@ final class FailedDeliveries {
         private @Nullable String name;
 
         @Override
-        List<String> columns() {
+        protected List<String> columns() {
             return COLUMNS;
         }
 
         @Override
-        List<Row> rows(CorrosionClient client) {
+        protected List<Row> rows(CorrosionClient client) {
             if (name != null) {
                 requireListener(client, name);
             }
@@ -74,7 +76,7 @@ final class FailedDeliveries {
         abstract String done();
 
         @Override
-        int run(CorrosionClient client) {
+        protected int run(CorrosionClient client) {
             requireListener(client, name);
             long rows = client.write(Statement.of(sql() + WHERE + FAILED, name, key))
                     .rowsAffected();
@@ -95,12 +97,12 @@ final class FailedDeliveries {
     static final class Retry extends Change {
 
         @Override
-        String sql() {
+        protected String sql() {
             return "UPDATE " + DeliveryTables.FAILED + " SET retry = 1";
         }
 
         @Override
-        String done() {
+        protected String done() {
             return "to deliver again";
         }
     }
@@ -112,12 +114,12 @@ final class FailedDeliveries {
     static final class Forget extends Change {
 
         @Override
-        String sql() {
+        protected String sql() {
             return "DELETE FROM " + DeliveryTables.FAILED;
         }
 
         @Override
-        String done() {
+        protected String done() {
             return "forgotten";
         }
     }

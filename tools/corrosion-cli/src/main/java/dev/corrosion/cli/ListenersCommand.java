@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.cli.support.ListCommand;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.delivery.ListenerQueries;
@@ -28,12 +29,12 @@ final class ListenersCommand extends ListCommand {
     private static final List<String> COLUMNS = List.of("listener", "instances", "failed", "handled", "nodes");
 
     @Override
-    List<String> columns() {
+    protected List<String> columns() {
         return COLUMNS;
     }
 
     @Override
-    List<Row> rows(CorrosionClient client) {
+    protected List<Row> rows(CorrosionClient client) {
         List<Row> listeners = query(client, Statement.of(ListenerQueries.LISTENERS));
         Map<Object, List<Row>> instances = client.query(Statement.of(ListenerQueries.INSTANCES)).stream()
                 .collect(Collectors.groupingBy(row -> String.valueOf(row.get("listener"))));

@@ -3,6 +3,7 @@ package dev.corrosion.cli;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
+import dev.corrosion.cli.support.ListCommand;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.internal.AddressText;
 import java.net.InetSocketAddress;
@@ -27,12 +28,12 @@ final class MembersCommand extends ListCommand {
     }
 
     @Override
-    List<String> columns() {
+    protected List<String> columns() {
         return COLUMNS;
     }
 
     @Override
-    List<Row> rows(CorrosionClient client) {
+    protected List<Row> rows(CorrosionClient client) {
         NodeStatus status = client.status();
         List<Row> rows = new ArrayList<>();
         rows.add(Row.of(

@@ -1,6 +1,8 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.Statement;
+import dev.corrosion.cli.backup.DatabaseFile;
+import dev.corrosion.cli.support.AgentCommand;
 import dev.corrosion.client.CorrosionClient;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,7 @@ final class QueryCommand extends AgentCommand {
     }
 
     @Override
-    int run(CorrosionClient client) throws Exception {
+    protected int run(CorrosionClient client) throws Exception {
         Statement query = sql.statement();
         output.printResult(
                 printer -> client.rows(query).doOnNext(printer).then().block());

@@ -1,6 +1,10 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.cli.support.AgentCommand;
+import dev.corrosion.cli.support.AgentOptions;
+import dev.corrosion.cli.support.Output;
+import dev.corrosion.cli.support.Terminal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

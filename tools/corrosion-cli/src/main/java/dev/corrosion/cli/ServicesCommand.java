@@ -2,6 +2,7 @@ package dev.corrosion.cli;
 
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.cli.support.ListCommand;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.diagnosis.CallReason;
 import java.util.List;
@@ -45,12 +46,12 @@ final class ServicesCommand extends ListCommand {
     private String namespace = "default";
 
     @Override
-    List<String> columns() {
+    protected List<String> columns() {
         return COLUMNS;
     }
 
     @Override
-    List<Row> rows(CorrosionClient client) {
+    protected List<Row> rows(CorrosionClient client) {
         return client.query(Statement.of(QUERY, namespace, service)).stream()
                 .map(ServicesCommand::shown)
                 .toList();

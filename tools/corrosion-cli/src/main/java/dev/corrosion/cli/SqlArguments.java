@@ -3,6 +3,7 @@ package dev.corrosion.cli;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.TextFile;
+import dev.corrosion.cli.support.Cells;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Parameters;

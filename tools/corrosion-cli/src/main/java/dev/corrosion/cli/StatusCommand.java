@@ -4,6 +4,9 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
+import dev.corrosion.cli.config.ConfigCommand;
+import dev.corrosion.cli.support.AgentCommand;
+import dev.corrosion.cli.support.Terminal;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.diagnosis.Diagnosis;
 import dev.corrosion.client.diagnosis.Finding;
@@ -40,7 +43,7 @@ final class StatusCommand extends AgentCommand {
     }
 
     @Override
-    int run(CorrosionClient client) {
+    protected int run(CorrosionClient client) {
         NodeStatus status = client.status();
         return all ? runAll(client, status) : runOne(client, status);
     }

@@ -1,6 +1,7 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.Row;
+import dev.corrosion.cli.support.ListCommand;
 import dev.corrosion.client.CorrosionClient;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -15,12 +16,12 @@ final class SubscriptionsCommand extends ListCommand {
     private static final List<String> COLUMNS = List.of("subscribers", "rows", "tier", "evaluations", "time", "query");
 
     @Override
-    List<String> columns() {
+    protected List<String> columns() {
         return COLUMNS;
     }
 
     @Override
-    List<Row> rows(CorrosionClient client) {
+    protected List<Row> rows(CorrosionClient client) {
         return client.status().subscriptions().stream()
                 .map(query -> Row.of(
                         COLUMNS,

@@ -2,6 +2,7 @@ package dev.corrosion.cli;
 
 import dev.corrosion.Row;
 import dev.corrosion.TableStatus;
+import dev.corrosion.cli.support.ListCommand;
 import dev.corrosion.client.CorrosionClient;
 import java.util.List;
 import java.util.OptionalLong;
@@ -15,12 +16,12 @@ final class TablesCommand extends ListCommand {
     private static final List<String> COLUMNS = List.of("table", "rows", "tombstones", "note");
 
     @Override
-    List<String> columns() {
+    protected List<String> columns() {
         return COLUMNS;
     }
 
     @Override
-    List<Row> rows(CorrosionClient client) {
+    protected List<Row> rows(CorrosionClient client) {
         return client.operations().tables().stream().map(TablesCommand::row).toList();
     }
 

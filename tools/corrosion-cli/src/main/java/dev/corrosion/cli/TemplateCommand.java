@@ -1,6 +1,8 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.cli.support.AgentCommand;
+import dev.corrosion.cli.support.AgentOptions;
 import dev.corrosion.cli.template.TemplateTask;
 import dev.corrosion.client.CorrosionClient;
 import java.time.Duration;

@@ -5,7 +5,11 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionOptions;
-import dev.corrosion.cli.CsvRecords.Field;
+import dev.corrosion.cli.support.AgentCommand;
+import dev.corrosion.cli.support.Cells;
+import dev.corrosion.cli.support.CsvRecords.Field;
+import dev.corrosion.cli.support.JsonRows;
+import dev.corrosion.cli.support.Terminal;
 import dev.corrosion.client.CorrosionClient;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -27,7 +31,7 @@ final class WatchCommand extends AgentCommand {
     private final SqlArguments sql = new SqlArguments();
 
     @Override
-    int run(CorrosionClient client) throws Exception {
+    protected int run(CorrosionClient client) throws Exception {
         client.subscribe(sql.statement(), SubscriptionOptions.DEFAULT.coalescing())
                 .doOnNext(this::print)
                 .then()

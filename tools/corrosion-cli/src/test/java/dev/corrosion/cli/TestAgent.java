@@ -16,31 +16,31 @@ import java.util.List;
 import picocli.CommandLine;
 
 /** Node with the HTTP API, and the command line that uses it. */
-final class TestAgent implements AutoCloseable {
+public final class TestAgent implements AutoCloseable {
 
-    static final String SCHEMA = """
+    public static final String SCHEMA = """
             CREATE TABLE todo (id INTEGER NOT NULL PRIMARY KEY, title TEXT NOT NULL DEFAULT '', weight REAL, data BLOB);
             CREATE TABLE config (namespace TEXT NOT NULL DEFAULT 'default', application TEXT NOT NULL DEFAULT 'application',
                 profile TEXT NOT NULL DEFAULT '', key TEXT NOT NULL, value TEXT, format TEXT NOT NULL DEFAULT 'value',
                 PRIMARY KEY (namespace, application, profile, key));
             """;
 
-    final Corrosion node;
-    final Path database;
+    public final Corrosion node;
+    public final Path database;
     private final HttpApi api;
     private final int port;
     private HttpServer server;
 
-    TestAgent(Path directory) {
+    public TestAgent(Path directory) {
         this(directory, "");
     }
 
     /** @param tables declarations of further tables */
-    TestAgent(Path directory, String tables) {
+    public TestAgent(Path directory, String tables) {
         this(directory, tables, HttpApiOptions.DEFAULT);
     }
 
-    TestAgent(Path directory, String tables, HttpApiOptions options) {
+    public TestAgent(Path directory, String tables, HttpApiOptions options) {
         database = directory.resolve("corrosion.db");
         node = Corrosion.open(CorrosionOptions.builder()
                 .database(database)
@@ -59,16 +59,16 @@ final class TestAgent implements AutoCloseable {
      *
      * @param status exit code
      */
-    record Result(int status, String out, String err) {}
+    public record Result(int status, String out, String err) {}
 
     /** Runs a command that ends by itself. */
-    Result run(String... arguments) {
+    public Result run(String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.add(1, "--agent=http://127.0.0.1:" + port);
         return runWithoutAgent(all.toArray(String[]::new));
     }
 
-    static Result runWithoutAgent(String... arguments) {
+    public static Result runWithoutAgent(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         CommandLine line = CorrosionCommand.create();
@@ -77,15 +77,15 @@ final class TestAgent implements AutoCloseable {
         return new Result(status, out.toString(), err.toString());
     }
 
-    String address() {
+    public String address() {
         return "http://127.0.0.1:" + port;
     }
 
-    void write(String sql, Object... parameters) {
+    public void write(String sql, Object... parameters) {
         node.write(Statement.of(sql, parameters));
     }
 
-    List<Object> values(String sql) {
+    public List<Object> values(String sql) {
         return node.query(Statement.of(sql)).stream()
                 .flatMap(row -> row.values().stream())
                 .toList();

@@ -6,27 +6,27 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** Modes and owners of files. */
-final class TestFiles {
+public final class TestFiles {
 
     private TestFiles() {}
 
-    static boolean isRoot() {
+    public static boolean isRoot() {
         return "root".equals(System.getProperty("user.name"));
     }
 
-    static String mode(Path file) throws IOException {
+    public static String mode(Path file) throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
     }
 
-    static void setMode(Path file, String mode) throws IOException {
+    public static void setMode(Path file, String mode) throws IOException {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
     }
 
-    static String owner(Path file) throws IOException {
+    public static String owner(Path file) throws IOException {
         return Files.getAttribute(file, "unix:uid") + ":" + Files.getAttribute(file, "unix:gid");
     }
 
-    static void setOwner(Path file, int user, int group) throws IOException {
+    public static void setOwner(Path file, int user, int group) throws IOException {
         Files.setAttribute(file, "unix:uid", user);
         Files.setAttribute(file, "unix:gid", group);
     }

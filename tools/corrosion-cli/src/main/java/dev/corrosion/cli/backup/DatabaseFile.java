@@ -1,0 +1,109 @@
+package dev.corrosion.cli.backup;
+
+import dev.corrosion.CorrosionException;
+import dev.corrosion.Row;
+import dev.corrosion.Statement;
+import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlValues;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteConfig;
+
+/** Reads the database file of a node that is stopped, or of a backup. */
+public final class DatabaseFile {
+
+    /** Size of text and BLOBs at which a part ends early, so that it fits into memory and into one request. */
+    private static final long PART_BYTES = 512 << 10;
+
+    private DatabaseFile() {}
+
+    /** @throws CorrosionException if the file or the query cannot be read */
+    static List<Row> query(Path file, Statement query) {
+        List<Row> all = new ArrayList<>();
+        read(file, query, Integer.MAX_VALUE, all::addAll);
+        return all;
+    }
+
+    /**
+     * Reads the result of a query in parts.
+     *
+     * @param part maximum number of rows of a part
+     * @throws CorrosionException if the file or the query cannot be read
+     */
+    public static void read(Path file, Statement query, int part, Consumer<List<Row>> receiver) {
+        if (!Files.isRegularFile(file)) {
+            throw new CorrosionException("there is no database file " + file);
+        }
+        if (!Files.isReadable(file)) {
+            throw new CorrosionException("this user may not read " + file + "; run the command as its owner");
+        }
+        SqliteLibrary.prepare(file);
+        SQLiteConfig config = new SQLiteConfig();
+        config.setBusyTimeout(5_000);
+        // Not opened read-only, because SQLite could then not read the WAL that a killed node has left.
+        try (Connection connection = config.createConnection("jdbc:sqlite:" + uri(file))) {
+            PlainSql.execute(connection, "PRAGMA query_only = ON");
+            PlainSql.execute(connection, "PRAGMA ignore_check_constraints = ON"); // a row that breaks one is no damage
+            try (PreparedStatement select = connection.prepareStatement(query.sql())) {
+                for (int i = 0; i < query.parameters().size(); i++) {
+                    SqlValues.bind(select, i + 1, query.parameters().get(i));
+                }
+                rows(select, part, receiver);
+            }
+        } catch (SQLException | IOException e) {
+            throw new CorrosionException("cannot read " + file + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Without a log, a file that cannot be changed is read as it is: SQLite would fail to create a WAL, or leave one behind. */
+    private static String uri(Path file) throws IOException {
+        Path real = file.toRealPath();
+        boolean writable = Files.isWritable(real) && Files.isWritable(Objects.requireNonNull(real.getParent()));
+        boolean hasLog = Files.exists(Path.of(real + "-wal")) || Files.exists(Path.of(real + "-journal"));
+        return real.toUri() + (writable || hasLog ? "" : "?immutable=1");
+    }
+
+    private static void rows(PreparedStatement select, int part, Consumer<List<Row>> receiver) throws SQLException {
+        List<Row> rows = new ArrayList<>();
+        try (ResultSet result = select.executeQuery()) {
+            ResultSetMetaData described = result.getMetaData();
+            List<String> columns = new ArrayList<>();
+            for (int i = 1; i <= described.getColumnCount(); i++) {
+                columns.add(described.getColumnLabel(i));
+            }
+            long bytes = 0;
+            while (result.next()) {
+                @Nullable Object[] values = new @Nullable Object[columns.size()];
+                for (int i = 0; i < values.length; i++) {
+                    values[i] = SqlValues.read(result, i + 1);
+                    bytes += size(values[i]);
+                }
+                rows.add(Row.of(columns, values));
+                if (rows.size() == part || bytes >= PART_BYTES) {
+                    receiver.accept(List.copyOf(rows));
+                    rows.clear();
+                    bytes = 0;
+                }
+            }
+            receiver.accept(List.copyOf(rows));
+        }
+    }
+
+    private static int size(@Nullable Object value) {
+        if (value instanceof byte[] blob) {
+            return blob.length;
+        }
+        return value instanceof String text ? text.length() : 0;
+    }
+}

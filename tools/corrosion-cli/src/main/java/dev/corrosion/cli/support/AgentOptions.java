@@ -1,0 +1,81 @@
+package dev.corrosion.cli.support;
+
+import dev.corrosion.client.ClientOptions;
+import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.internal.DatabaseNames;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options for connecting to a node. */
+public final class AgentOptions {
+
+    private static final Duration CONNECT = Duration.ofSeconds(3);
+    private static final Duration REQUEST = Duration.ofSeconds(60);
+
+    @Option(
+            names = {"-a", "--agent"},
+            paramLabel = "URL",
+            defaultValue = "${env:CORROSION_AGENT:-http://127.0.0.1:8788}",
+            description =
+                    "HTTP API of an agent, or corrosion.http.port of an application; several are separated by commas."
+                            + " Environment variable: CORROSION_AGENT. Default: ${DEFAULT-VALUE}",
+            split = ",")
+    private List<String> agents = List.of();
+
+    @Option(
+            names = "--token",
+            paramLabel = "TOKEN",
+            defaultValue = "${env:CORROSION_AGENT_TOKEN}",
+            showDefaultValue = picocli.CommandLine.Help.Visibility.NEVER,
+            description = "Access token. Environment variable: CORROSION_AGENT_TOKEN")
+    private @Nullable String token;
+
+    @Option(
+            names = "--database",
+            paramLabel = "NAME",
+            description = "Named database to use, which the agent must hold. Default: global")
+    private @Nullable String database;
+
+    private boolean diagnostics;
+
+    /** Accepts agents that lack the data of their cluster. */
+    public void forDiagnostics() {
+        diagnostics = true;
+    }
+
+    public List<String> agents() {
+        return agents;
+    }
+
+    public @Nullable String token() {
+        return token == null || token.isEmpty() ? null : token;
+    }
+
+    /** Returns the address of a path of the HTTP API at the first agent, for the selected database. */
+    public URI address(String path) {
+        ClientOptions options = ClientOptions.of(agents).withDatabase(database);
+        return options.agents().get(0).resolve(DatabaseNames.path(options.database(), path));
+    }
+
+    /** Connects to the first agent that answers. */
+    public CorrosionClient connect() {
+        return connect(agents, CONNECT);
+    }
+
+    public CorrosionClient connect(List<String> others, Duration timeout) {
+        ClientOptions options = ClientOptions.of(others)
+                .withName("command line")
+                .withToken(token())
+                .withDatabase(database)
+                .withTimeouts(timeout, REQUEST);
+        return diagnostics ? CorrosionClient.connectForDiagnostics(options) : CorrosionClient.connect(options);
+    }
+
+    /** Connects for a command that runs for long: it waits for the agent, and continues when the agent is back. */
+    public CorrosionClient connectForLong() {
+        return connect(agents, Duration.ofDays(1));
+    }
+}

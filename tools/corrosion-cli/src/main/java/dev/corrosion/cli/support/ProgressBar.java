@@ -1,0 +1,28 @@
+package dev.corrosion.cli.support;
+
+import java.io.PrintWriter;
+
+/** Progress bar for commands that take long, if a person is watching. */
+public final class ProgressBar {
+
+    private static final int WIDTH = 40;
+
+    private final PrintWriter out;
+
+    public ProgressBar(PrintWriter out) {
+        this.out = out;
+    }
+
+    /** Shows the progress, and ends the line when all is done. */
+    public void show(long done, long all, String unit) {
+        if (Terminal.isInteractive() && all > 0) {
+            long shown = Math.min(done, all);
+            int filled = (int) (WIDTH * shown / all);
+            out.print("\r[" + "#".repeat(filled) + " ".repeat(WIDTH - filled) + "] " + shown + " of " + all + unit);
+            if (done >= all) {
+                out.println();
+            }
+            out.flush();
+        }
+    }
+}
