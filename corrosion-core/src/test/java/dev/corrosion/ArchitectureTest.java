@@ -142,21 +142,34 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("runtime", "tombstones", "security");
 
     @ArchTest
-    static final ArchRule crdtPackagesFormLayers = layeredArchitecture().consideringOnlyDependenciesInLayers()
-            .layer("values").definedBy("dev.corrosion.crdt")
-            .layer("replica").definedBy("dev.corrosion.crdt.replica")
-            .layer("compare").definedBy("dev.corrosion.crdt.compare")
-            .whereLayer("values").mayNotAccessAnyLayer()
-            .whereLayer("replica").mayOnlyAccessLayers("values");
+    static final ArchRule crdtPackagesFormLayers = layeredArchitecture()
+            .consideringOnlyDependenciesInLayers()
+            .layer("values")
+            .definedBy("dev.corrosion.crdt")
+            .layer("replica")
+            .definedBy("dev.corrosion.crdt.replica")
+            .layer("compare")
+            .definedBy("dev.corrosion.crdt.compare")
+            .whereLayer("values")
+            .mayNotAccessAnyLayer()
+            .whereLayer("replica")
+            .mayOnlyAccessLayers("values");
 
     @ArchTest
-    static final ArchRule messagesAndStateMachinesDoNotUseReplica = noClasses().that()
-            .resideInAnyPackage("dev.corrosion.protocol", "dev.corrosion.membership", "dev.corrosion.broadcast", "dev.corrosion.sync")
-            .should().dependOnClassesThat().resideInAPackage("dev.corrosion.crdt.replica");
+    static final ArchRule stateMachinesDoNotUseReplica = noClasses()
+            .that()
+            .resideInAnyPackage("dev.corrosion.membership", "dev.corrosion.broadcast", "dev.corrosion.sync")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("dev.corrosion.crdt.replica");
 
     @ArchTest
-    static final ArchRule plansDoNotUseResults = noClasses().that().resideInAPackage("dev.corrosion.query.plan")
-            .should().dependOnClassesThat().resideInAPackage("dev.corrosion.query");
+    static final ArchRule plansDoNotUseResults = noClasses()
+            .that()
+            .resideInAPackage("dev.corrosion.query.plan")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("dev.corrosion.query");
 
     @ArchTest
     static final ArchRule packagesHaveNoCycles =

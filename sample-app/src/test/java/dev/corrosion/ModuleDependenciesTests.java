@@ -1,5 +1,7 @@
 package dev.corrosion;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -62,6 +64,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.spring.internal",
                             "dev.corrosion.client",
                             "dev.corrosion.spring",
+                            "dev.corrosion.spring.autoconfigure.startup.BootVersionCheck",
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.http")),
             Map.entry(
@@ -69,6 +72,7 @@ class ModuleDependenciesTests {
                     Set.of(
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.internal",
+                            "dev.corrosion.spring.autoconfigure.startup.BootVersionCheck",
                             "dev.corrosion.spring.autoconfigure")),
             Map.entry(
                     "console",
@@ -126,11 +130,12 @@ class ModuleDependenciesTests {
                             "dev.corrosion.spring.listener",
                             "dev.corrosion.http.autoconfigure")));
 
+    private static JavaClasses classes;
     private static Map<String, List<JavaClass>> modules = Map.of();
 
     @BeforeAll
     static void importClasses() {
-        JavaClasses classes = new ClassFileImporter(List.of(new ImportOption.DoNotIncludeTests())).importPackages(ROOT);
+        classes = new ClassFileImporter(List.of(new ImportOption.DoNotIncludeTests())).importPackages(ROOT);
         modules = classes.stream().collect(Collectors.groupingBy(type -> module(type.getPackageName())));
     }
 
@@ -139,6 +144,42 @@ class ModuleDependenciesTests {
         Set<String> expected = new HashSet<>(ALLOWED.keySet());
         expected.add(CORE);
         assertThat(modules.keySet()).isEqualTo(expected);
+    }
+
+    @Test
+    void subjectsOfCommandLineDependDownwards() {
+        layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .layer("commands")
+                .definedBy("dev.corrosion.cli")
+                .layer("config")
+                .definedBy("dev.corrosion.cli.config")
+                .layer("backup")
+                .definedBy("dev.corrosion.cli.backup")
+                .layer("data")
+                .definedBy("dev.corrosion.cli.data")
+                .layer("support")
+                .definedBy("dev.corrosion.cli.support")
+                .whereLayer("config")
+                .mayOnlyAccessLayers("support")
+                .whereLayer("backup")
+                .mayOnlyAccessLayers("data", "support")
+                .whereLayer("data")
+                .mayOnlyAccessLayers("support")
+                .whereLayer("support")
+                .mayNotAccessAnyLayer()
+                .check(classes);
+    }
+
+    @Test
+    void routinesDoNotDependOnTranslator() {
+        noClasses()
+                .that()
+                .resideInAPackage("dev.corrosion.postgres.sql.routines")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("dev.corrosion.postgres.sql")
+                .check(classes);
     }
 
     /** So the tests of all modules but the core and the starter show that the product works without Kotlin. */

@@ -107,8 +107,9 @@ public final class TableReader {
         return columnsByTable(connection, table).values().stream().findFirst().orElse(List.of());
     }
 
-    /** @param table name of one table; null for all replicated tables, since SQLite reads all of them to find one */
-    public static Map<String, List<Column>> columnsByTable(Connection connection, @Nullable String table) throws SQLException {
+    /** Reads one table, or for null all replicated tables, since SQLite reads all of them to find one. */
+    public static Map<String, List<Column>> columnsByTable(Connection connection, @Nullable String table)
+            throws SQLException {
         Map<String, List<Column>> columns = new HashMap<>();
         try (PreparedStatement select = connection.prepareStatement(
                 "SELECT c.name, c.pk, c.\"notnull\", c.type, t.strict, NOT t.wr, c.dflt_value, t.name"

@@ -2,13 +2,13 @@ package dev.corrosion.node;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.TableStatus;
+import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.compare.ComparedTable;
 import dev.corrosion.crdt.compare.KeyRange;
-import dev.corrosion.crdt.replica.RecordCount;
-import dev.corrosion.crdt.replica.Replica;
-import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.compare.RowPage;
 import dev.corrosion.crdt.compare.RowReader;
+import dev.corrosion.crdt.replica.RecordCount;
+import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.node.runtime.NodeContext;

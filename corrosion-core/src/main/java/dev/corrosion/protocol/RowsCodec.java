@@ -1,7 +1,7 @@
 package dev.corrosion.protocol;
 
-import dev.corrosion.crdt.replica.IncompleteRow;
 import dev.corrosion.crdt.RowKey;
+import dev.corrosion.crdt.replica.IncompleteRow;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;

@@ -1,10 +1,10 @@
 package dev.corrosion.protocol;
 
-import dev.corrosion.crdt.compare.KeyRange;
-import dev.corrosion.crdt.compare.RowDigest;
 import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.SiteStamp;
+import dev.corrosion.crdt.compare.KeyRange;
+import dev.corrosion.crdt.compare.RowDigest;
 import dev.corrosion.ledger.Fingerprint;
 import java.util.ArrayList;
 import java.util.HashMap;

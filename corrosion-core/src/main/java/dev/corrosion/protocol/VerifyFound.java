@@ -1,7 +1,7 @@
 package dev.corrosion.protocol;
 
-import dev.corrosion.crdt.compare.RowDigest;
 import dev.corrosion.crdt.RowKey;
+import dev.corrosion.crdt.compare.RowDigest;
 import dev.corrosion.ledger.Fingerprint;
 import java.util.Collections;
 import java.util.List;

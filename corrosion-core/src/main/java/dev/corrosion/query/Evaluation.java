@@ -1,13 +1,13 @@
 package dev.corrosion.query;
 
+import dev.corrosion.CorrosionException;
+import dev.corrosion.Statement;
+import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.query.plan.GroupPlan;
 import dev.corrosion.query.plan.KeyedPlan;
 import dev.corrosion.query.plan.Plan;
 import dev.corrosion.query.plan.QueryAnalysis;
 import dev.corrosion.query.plan.RerunPlan;
-import dev.corrosion.CorrosionException;
-import dev.corrosion.Statement;
-import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.store.ResultBytes;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package dev.corrosion.query;
 
-import dev.corrosion.query.plan.SortOrder;
 import dev.corrosion.Row;
+import dev.corrosion.query.plan.SortOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

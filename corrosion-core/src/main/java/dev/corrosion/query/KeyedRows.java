@@ -1,8 +1,8 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.GroupMembership.Member;
 import dev.corrosion.query.plan.FromTable;
 import dev.corrosion.query.plan.KeyedPlan;
-import dev.corrosion.query.GroupMembership.Member;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

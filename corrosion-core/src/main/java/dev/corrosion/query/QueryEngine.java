@@ -1,11 +1,11 @@
 package dev.corrosion.query;
 
-import dev.corrosion.query.plan.DatabaseSchema;
-import dev.corrosion.query.plan.QueryAnalysis;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.query.plan.DatabaseSchema;
+import dev.corrosion.query.plan.QueryAnalysis;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;

@@ -1,10 +1,10 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.EqualityIndex.Signature;
 import dev.corrosion.query.plan.FromTable;
 import dev.corrosion.query.plan.KeyedPlan;
 import dev.corrosion.query.plan.QueryAnalysis;
 import dev.corrosion.query.plan.ReadSet;
-import dev.corrosion.query.EqualityIndex.Signature;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

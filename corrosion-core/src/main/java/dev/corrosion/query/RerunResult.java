@@ -1,8 +1,8 @@
 package dev.corrosion.query;
 
+import dev.corrosion.Row;
 import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.query.plan.RerunPlan;
-import dev.corrosion.Row;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;

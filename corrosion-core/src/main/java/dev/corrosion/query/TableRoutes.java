@@ -1,8 +1,8 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.EqualityIndex.Signature;
 import dev.corrosion.query.plan.FromTable;
 import dev.corrosion.query.plan.QueryAnalysis;
-import dev.corrosion.query.EqualityIndex.Signature;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;

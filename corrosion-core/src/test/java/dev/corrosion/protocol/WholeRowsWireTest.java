@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.replica.IncompleteRow;
 import dev.corrosion.crdt.RowKey;
+import dev.corrosion.crdt.replica.IncompleteRow;
 import dev.corrosion.feature.Software;
 import java.util.Collections;
 import java.util.List;

@@ -3,9 +3,9 @@ package dev.corrosion.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.CorrosionException;
 import dev.corrosion.query.plan.QueryAnalysis;
 import dev.corrosion.query.plan.ReadSet;
-import dev.corrosion.CorrosionException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.crdt.Change;
-import dev.corrosion.crdt.replica.ParkedRows;
 import dev.corrosion.crdt.ScanPosition;
 import dev.corrosion.crdt.TombstoneBatch;
+import dev.corrosion.crdt.replica.ParkedRows;
 import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.protocol.TableDeclaration;

@@ -36,16 +36,26 @@ class ArchitectureTests {
             .mayOnlyBeAccessedByLayers("beans", "access");
 
     @ArchTest
-    static final ArchRule partsOfAutoConfigurationDependDownwards = layeredArchitecture().consideringOnlyDependenciesInLayers()
-            .layer("startup").definedBy("dev.corrosion.spring.autoconfigure.startup")
-            .layer("beans").definedBy("dev.corrosion.spring.autoconfigure")
-            .layer("databases").definedBy("dev.corrosion.spring.autoconfigure.databases")
-            .layer("lifecycle").definedBy("dev.corrosion.spring.autoconfigure.lifecycle")
-            .layer("settings").definedBy("dev.corrosion.spring.autoconfigure.settings")
-            .whereLayer("startup").mayNotBeAccessedByAnyLayer()
-            .whereLayer("databases").mayOnlyAccessLayers("settings")
-            .whereLayer("lifecycle").mayNotAccessAnyLayer()
-            .whereLayer("settings").mayNotAccessAnyLayer();
+    static final ArchRule partsOfAutoConfigurationDependDownwards = layeredArchitecture()
+            .consideringOnlyDependenciesInLayers()
+            .layer("startup")
+            .definedBy("dev.corrosion.spring.autoconfigure.startup")
+            .layer("beans")
+            .definedBy("dev.corrosion.spring.autoconfigure")
+            .layer("databases")
+            .definedBy("dev.corrosion.spring.autoconfigure.databases")
+            .layer("lifecycle")
+            .definedBy("dev.corrosion.spring.autoconfigure.lifecycle")
+            .layer("settings")
+            .definedBy("dev.corrosion.spring.autoconfigure.settings")
+            .whereLayer("startup")
+            .mayNotBeAccessedByAnyLayer()
+            .whereLayer("databases")
+            .mayOnlyAccessLayers("settings")
+            .whereLayer("lifecycle")
+            .mayNotAccessAnyLayer()
+            .whereLayer("settings")
+            .mayNotAccessAnyLayer();
 
     /** Applications may use Micrometer without Spring Boot's health module, and vice versa. */
     @ArchTest

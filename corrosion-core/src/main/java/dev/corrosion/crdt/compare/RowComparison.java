@@ -1,9 +1,9 @@
 package dev.corrosion.crdt.compare;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.crdt.ValueOrder;
-import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.ledger.RangeSet;

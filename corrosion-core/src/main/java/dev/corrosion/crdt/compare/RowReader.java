@@ -1,13 +1,13 @@
 package dev.corrosion.crdt.compare;
 
-import dev.corrosion.crdt.replica.ClockTables;
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.ScanPosition;
 import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.crdt.Sql;
-import dev.corrosion.ActorId;
+import dev.corrosion.crdt.replica.ClockTables;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;

@@ -1,8 +1,8 @@
 package dev.corrosion.crdt.compare;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.SiteStamp;
-import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ActorVersions;
 import java.util.Map;
 

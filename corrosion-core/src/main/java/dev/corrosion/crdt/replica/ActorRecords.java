@@ -1,7 +1,7 @@
 package dev.corrosion.crdt.replica;
 
-import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.ReplicatedTable;
-import dev.corrosion.ActorId;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,8 +1,8 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ValueOrder;
-import dev.corrosion.ActorId;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.PreparedStatement;

@@ -1,7 +1,7 @@
 package dev.corrosion.crdt.replica;
 
-import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,10 +1,10 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.MergeResult;
 import dev.corrosion.crdt.PackedKey;
-import dev.corrosion.ActorId;
 import dev.corrosion.store.PreparedStatements;
 import dev.corrosion.store.SqlErrors;
 import java.sql.SQLException;

@@ -1,8 +1,8 @@
 package dev.corrosion.crdt.replica;
 
-import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.ScanPosition;
 import dev.corrosion.crdt.TombstoneBatch;
-import dev.corrosion.ActorId;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;

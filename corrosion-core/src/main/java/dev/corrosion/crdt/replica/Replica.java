@@ -1,8 +1,8 @@
 package dev.corrosion.crdt.replica;
 
-import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.PreparedStatements;
 import java.io.IOException;

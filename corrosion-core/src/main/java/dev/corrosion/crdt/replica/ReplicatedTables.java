@@ -2,12 +2,12 @@ package dev.corrosion.crdt.replica;
 
 import static dev.corrosion.sql.SqlNames.quote;
 
+import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.crdt.TableReader;
-import dev.corrosion.crdt.UnfitRowsException;
-import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.TableReader.Column;
+import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;

@@ -1,9 +1,9 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
-import dev.corrosion.ActorId;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;

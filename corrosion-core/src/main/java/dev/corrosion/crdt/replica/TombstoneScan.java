@@ -1,10 +1,10 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.ScanPosition;
 import dev.corrosion.crdt.TombstoneBatch;
-import dev.corrosion.ActorId;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;

@@ -1,9 +1,9 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.ScanPosition;
 import dev.corrosion.crdt.TombstoneBatch;
-import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ExpiredEntries;
 import dev.corrosion.ledger.Heads;
 import dev.corrosion.ledger.Horizon;

@@ -2,8 +2,8 @@ package dev.corrosion.node.snapshot;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions.SchemaSource;
-import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.crdt.PreviousIdentity;
+import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.ledger.ActorVersions;

@@ -1,9 +1,9 @@
 package dev.corrosion.node.verify;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.compare.RowComparison;
 import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.RowState;
+import dev.corrosion.crdt.compare.RowComparison;
 import dev.corrosion.crdt.compare.RowView;
 import dev.corrosion.ledger.ActorVersions;
 import java.util.ArrayDeque;

@@ -1,9 +1,9 @@
 package dev.corrosion.node.verify;
 
+import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.compare.ComparedTable;
 import dev.corrosion.crdt.compare.KeyRange;
 import dev.corrosion.crdt.compare.RowDigest;
-import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.compare.RowPage;
 import dev.corrosion.crdt.compare.RowReader;
 import dev.corrosion.ledger.Fingerprint;

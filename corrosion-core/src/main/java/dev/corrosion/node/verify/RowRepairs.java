@@ -1,14 +1,14 @@
 package dev.corrosion.node.verify;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.compare.ComparedTable;
 import dev.corrosion.crdt.MergeException;
-import dev.corrosion.crdt.replica.Merges;
-import dev.corrosion.crdt.compare.RowComparison;
 import dev.corrosion.crdt.RowKey;
-import dev.corrosion.crdt.compare.RowReader;
 import dev.corrosion.crdt.RowState;
+import dev.corrosion.crdt.compare.ComparedTable;
+import dev.corrosion.crdt.compare.RowComparison;
+import dev.corrosion.crdt.compare.RowReader;
 import dev.corrosion.crdt.compare.RowView;
+import dev.corrosion.crdt.replica.Merges;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.node.tombstones.HorizonFingerprint;

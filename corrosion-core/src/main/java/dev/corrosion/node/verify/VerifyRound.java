@@ -1,11 +1,11 @@
 package dev.corrosion.node.verify;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.compare.ComparedTable;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.RowKey;
-import dev.corrosion.crdt.compare.RowReader;
 import dev.corrosion.crdt.RowState;
+import dev.corrosion.crdt.compare.ComparedTable;
+import dev.corrosion.crdt.compare.RowReader;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.RateLimitedLog;

@@ -1,12 +1,12 @@
 package dev.corrosion.node.verify;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.RowKey;
+import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.compare.ComparedTable;
 import dev.corrosion.crdt.compare.RowDigest;
-import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.compare.RowPage;
 import dev.corrosion.crdt.compare.RowReader;
-import dev.corrosion.crdt.RowState;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.ledger.Horizon;

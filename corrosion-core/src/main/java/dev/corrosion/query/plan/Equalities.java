@@ -1,7 +1,5 @@
 package dev.corrosion.query.plan;
 
-import dev.corrosion.query.plan.Equality.Constant;
-import dev.corrosion.query.plan.Expressions.ResolvedColumn;
 import dev.corrosion.query.grammar.SQLiteParser.Predicate_equalityContext;
 import dev.corrosion.query.grammar.SQLiteParser.Predicate_inContext;
 import dev.corrosion.query.grammar.SQLiteParser.Predicate_isContext;
@@ -9,6 +7,8 @@ import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_literalContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_parameterContext;
 import dev.corrosion.query.grammar.SQLiteParser.Relation_signContext;
+import dev.corrosion.query.plan.Equality.Constant;
+import dev.corrosion.query.plan.Expressions.ResolvedColumn;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;

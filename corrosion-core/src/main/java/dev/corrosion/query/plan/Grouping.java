@@ -1,12 +1,12 @@
 package dev.corrosion.query.plan;
 
-import dev.corrosion.query.plan.Expressions.ResolvedColumn;
-import dev.corrosion.query.plan.SelectParts.Output;
 import dev.corrosion.query.grammar.SQLiteParser.Function_callContext;
 import dev.corrosion.query.grammar.SQLiteParser.Ordering_termContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_literalContext;
 import dev.corrosion.query.grammar.SQLiteParser.Result_columnContext;
+import dev.corrosion.query.plan.Expressions.ResolvedColumn;
+import dev.corrosion.query.plan.SelectParts.Output;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;

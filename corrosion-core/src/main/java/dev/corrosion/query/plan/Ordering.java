@@ -1,12 +1,12 @@
 package dev.corrosion.query.plan;
 
-import dev.corrosion.query.plan.SelectParts.Output;
-import dev.corrosion.query.plan.SortOrder.Term;
 import dev.corrosion.query.grammar.SQLiteParser.LiteralContext;
 import dev.corrosion.query.grammar.SQLiteParser.Order_by_stmtContext;
 import dev.corrosion.query.grammar.SQLiteParser.Ordering_termContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_literalContext;
+import dev.corrosion.query.plan.SelectParts.Output;
+import dev.corrosion.query.plan.SortOrder.Term;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;

@@ -2,11 +2,11 @@ package dev.corrosion.crdt.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.SiteStamp;
-import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.RangeSet;
 import java.util.ArrayList;

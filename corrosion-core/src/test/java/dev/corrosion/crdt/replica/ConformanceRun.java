@@ -1,7 +1,7 @@
 package dev.corrosion.crdt.replica;
 
-import dev.corrosion.crdt.Change;
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.replica.ConformanceSite.Outcome;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,12 +1,12 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.MergeResult;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.Sql;
-import dev.corrosion.ActorId;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;

@@ -3,10 +3,10 @@ package dev.corrosion.crdt.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.PackedKey;
-import dev.corrosion.ActorId;
 import dev.corrosion.store.Database;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -3,13 +3,13 @@ package dev.corrosion.crdt.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.ActorId;
+import dev.corrosion.CorrosionOptions.SchemaSource;
+import dev.corrosion.SchemaException;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.UnfitRowsException;
-import dev.corrosion.ActorId;
-import dev.corrosion.CorrosionOptions.SchemaSource;
-import dev.corrosion.SchemaException;
 import dev.corrosion.schema.SchemaMigration;
 import java.nio.file.Path;
 import java.sql.DriverManager;

@@ -1,7 +1,7 @@
 package dev.corrosion.crdt.replica;
 
-import dev.corrosion.crdt.Change;
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.Change;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.Database;
 import java.nio.file.Path;

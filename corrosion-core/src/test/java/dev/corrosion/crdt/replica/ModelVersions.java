@@ -1,7 +1,7 @@
 package dev.corrosion.crdt.replica;
 
-import dev.corrosion.crdt.Change;
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.Change;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.protocol.VersionPart;

@@ -1,8 +1,8 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
-import dev.corrosion.ActorId;
 import dev.corrosion.crdt.replica.ReferenceModel.RejectedException;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.PartialVersions;

@@ -1,7 +1,7 @@
 package dev.corrosion.crdt.replica;
 
-import dev.corrosion.crdt.Change;
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.replica.ModelledSite.DivergedException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
-import dev.corrosion.ActorId;
 import dev.corrosion.crdt.replica.ModelOp.RowKey;
 import dev.corrosion.crdt.replica.ModelTable.Column;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,7 @@ package dev.corrosion.crdt.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.LocalTransaction;
@@ -12,7 +13,6 @@ import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.UnfitRowsException;
-import dev.corrosion.ActorId;
 import dev.corrosion.store.Database;
 import java.nio.file.Path;
 import java.sql.Connection;

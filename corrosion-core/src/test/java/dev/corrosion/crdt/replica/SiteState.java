@@ -1,7 +1,7 @@
 package dev.corrosion.crdt.replica;
 
-import dev.corrosion.crdt.Change;
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.Change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

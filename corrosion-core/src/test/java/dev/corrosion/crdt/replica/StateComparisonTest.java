@@ -2,9 +2,9 @@ package dev.corrosion.crdt.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
-import dev.corrosion.ActorId;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

@@ -2,9 +2,9 @@ package dev.corrosion.crdt.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.ScanPosition;
 import dev.corrosion.crdt.TombstoneBatch;
-import dev.corrosion.ActorId;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.store.Database;
 import java.nio.file.Path;

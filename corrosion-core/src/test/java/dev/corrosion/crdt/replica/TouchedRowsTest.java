@@ -2,9 +2,9 @@ package dev.corrosion.crdt.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ReplicatedTable;
-import dev.corrosion.ActorId;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.PreparedStatements;
 import java.nio.file.Path;

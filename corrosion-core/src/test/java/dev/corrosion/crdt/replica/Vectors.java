@@ -1,7 +1,7 @@
 package dev.corrosion.crdt.replica;
 
-import dev.corrosion.crdt.Change;
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.Change;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,14 +1,14 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.ActorId;
+import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.compare.ComparedTable;
 import dev.corrosion.crdt.compare.KeyRange;
 import dev.corrosion.crdt.compare.RowComparison;
 import dev.corrosion.crdt.compare.RowDigest;
-import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.compare.RowPage;
 import dev.corrosion.crdt.compare.RowReader;
 import dev.corrosion.crdt.compare.RowView;
-import dev.corrosion.ActorId;
 import dev.corrosion.crdt.replica.ModelledSite.DivergedException;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Fingerprint;

@@ -2,8 +2,8 @@ package dev.corrosion.node.tombstones;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
-import dev.corrosion.crdt.replica.ChangeReader;
 import dev.corrosion.crdt.LocalTransaction;
+import dev.corrosion.crdt.replica.ChangeReader;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.ledger.ActorVersions;

@@ -1,14 +1,14 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
+import dev.corrosion.client.ClientOptions;
+import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.databases.OnNamedDatabaseCondition;
 import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
 import dev.corrosion.spring.autoconfigure.settings.PropertyNames;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
-import dev.corrosion.Corrosion;
-import dev.corrosion.CorrosionException;
-import dev.corrosion.client.ClientOptions;
-import dev.corrosion.client.CorrosionClient;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;

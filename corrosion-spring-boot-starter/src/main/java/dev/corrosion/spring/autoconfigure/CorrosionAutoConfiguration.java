@@ -1,12 +1,5 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.databases.DatabaseBackups;
-import dev.corrosion.spring.autoconfigure.databases.DatabaseLayout;
-import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
-import dev.corrosion.spring.autoconfigure.databases.OnNamedDatabaseCondition;
-import dev.corrosion.spring.autoconfigure.settings.PropertyNames;
-import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
-import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
@@ -17,6 +10,13 @@ import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.spring.SchemaReloader;
+import dev.corrosion.spring.autoconfigure.databases.DatabaseBackups;
+import dev.corrosion.spring.autoconfigure.databases.DatabaseLayout;
+import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
+import dev.corrosion.spring.autoconfigure.databases.OnNamedDatabaseCondition;
+import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
+import dev.corrosion.spring.autoconfigure.settings.PropertyNames;
+import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import dev.corrosion.spring.backup.BackupProperties;
 import dev.corrosion.spring.backup.BackupSchedule;
 import dev.corrosion.spring.internal.Databases;

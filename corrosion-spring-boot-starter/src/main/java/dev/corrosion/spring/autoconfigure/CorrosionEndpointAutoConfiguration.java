@@ -1,10 +1,10 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.databases.DatabaseBackups;
 import dev.corrosion.Corrosion;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.actuate.CorrosionEndpoint;
 import dev.corrosion.spring.actuate.DatabasesEndpoint;
+import dev.corrosion.spring.autoconfigure.databases.DatabaseBackups;
 import dev.corrosion.spring.backup.BackupSchedule;
 import dev.corrosion.spring.internal.Databases;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.listener.CorrosionListenerPostProcessor;
 import dev.corrosion.spring.listener.CorrosionListeners;
 import dev.corrosion.spring.listener.ScheduledJobPostProcessor;

@@ -1,11 +1,11 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.databases.DatabaseLayout;
-import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
-import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Internal;
 import dev.corrosion.spring.CorrosionSchema;
+import dev.corrosion.spring.autoconfigure.databases.DatabaseLayout;
+import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
+import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,17 +1,17 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
-import dev.corrosion.spring.autoconfigure.databases.DatabaseLayout;
-import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
-import dev.corrosion.spring.autoconfigure.databases.NamedDatabaseException;
-import dev.corrosion.spring.autoconfigure.databases.NamedNode;
-import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
 import dev.corrosion.CertificateSource;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.spring.CorrosionDatabases;
+import dev.corrosion.spring.autoconfigure.databases.DatabaseLayout;
+import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
+import dev.corrosion.spring.autoconfigure.databases.NamedDatabaseException;
+import dev.corrosion.spring.autoconfigure.databases.NamedNode;
+import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
+import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.lifecycle.SchemaDryRunException;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.SchemaPlan;
+import dev.corrosion.spring.autoconfigure.lifecycle.SchemaDryRunException;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Internal;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;

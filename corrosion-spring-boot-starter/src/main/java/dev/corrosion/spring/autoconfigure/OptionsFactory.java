@@ -1,11 +1,11 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
-import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.IpNetwork;
 import dev.corrosion.spring.CorrosionSchema;
+import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
+import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;

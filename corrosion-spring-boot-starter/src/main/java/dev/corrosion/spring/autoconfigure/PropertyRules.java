@@ -1,10 +1,10 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.DurationRange;
 import dev.corrosion.IpNetwork;
 import dev.corrosion.Member;
+import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
 import java.util.List;
 import org.springframework.util.unit.DataSize;
 

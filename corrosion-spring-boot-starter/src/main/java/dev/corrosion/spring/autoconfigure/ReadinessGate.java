@@ -1,11 +1,11 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.spring.autoconfigure.CorrosionProperties.Readiness.WaitFor;
+import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

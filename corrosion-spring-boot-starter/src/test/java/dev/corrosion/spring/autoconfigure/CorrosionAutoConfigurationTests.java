@@ -3,8 +3,6 @@ package dev.corrosion.spring.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.corrosion.spring.autoconfigure.startup.CorrosionFailureAnalyzer;
-import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
@@ -20,6 +18,8 @@ import dev.corrosion.spring.StubCorrosion;
 import dev.corrosion.spring.actuate.CorrosionEndpoint;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
 import dev.corrosion.spring.actuate.CorrosionMetrics;
+import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
+import dev.corrosion.spring.autoconfigure.startup.CorrosionFailureAnalyzer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.nio.file.Path;
 import java.security.cert.CertificateExpiredException;

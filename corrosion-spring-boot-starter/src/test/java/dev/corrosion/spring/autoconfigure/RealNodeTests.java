@@ -2,7 +2,6 @@ package dev.corrosion.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.spring.autoconfigure.startup.CorrosionFailureAnalyzer;
 import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
@@ -13,6 +12,7 @@ import dev.corrosion.spring.Change;
 import dev.corrosion.spring.ConstraintViolationException;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.autoconfigure.startup.CorrosionFailureAnalyzer;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package dev.corrosion.spring.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.spring.autoconfigure.startup.CorrosionFailureAnalyzer;
 import dev.corrosion.Corrosion;
+import dev.corrosion.spring.autoconfigure.startup.CorrosionFailureAnalyzer;
 import dev.corrosion.tls.Tls;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,8 +1,8 @@
 package dev.corrosion.spring.autoconfigure.databases;
 
-import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.corrosion.spring.autoconfigure.databases;
 
-import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Secrets;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -89,7 +89,8 @@ public final class NamedNode {
     }
 
     /** Opens the node. The application's own database has the data when this returns; a held one gets it in the background. */
-    public Corrosion open(CorrosionOptions.Builder builder, BiFunction<CorrosionOptions, SeedRegistry, Corrosion> opener) {
+    public Corrosion open(
+            CorrosionOptions.Builder builder, BiFunction<CorrosionOptions, SeedRegistry, Corrosion> opener) {
         boolean isNew = Files.exists(incomplete) || !Files.exists(DatabaseLayout.file(application, name));
         if (isNew) {
             awaitCatalogue();

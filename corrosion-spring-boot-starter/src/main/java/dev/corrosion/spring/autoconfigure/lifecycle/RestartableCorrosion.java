@@ -77,7 +77,8 @@ public final class RestartableCorrosion implements Corrosion, WriteSubmitter, Sm
     }
 
     /** @param pending returns a reason for which the node is unavailable although it may not say so itself */
-    public RestartableCorrosion(Supplier<Corrosion> opener, BooleanSupplier endsForGood, Supplier<Optional<String>> pending) {
+    public RestartableCorrosion(
+            Supplier<Corrosion> opener, BooleanSupplier endsForGood, Supplier<Optional<String>> pending) {
         this.pending = pending;
         this.opener = opener;
         this.endsForGood = endsForGood;

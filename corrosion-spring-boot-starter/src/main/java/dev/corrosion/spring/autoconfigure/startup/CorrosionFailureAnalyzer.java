@@ -1,12 +1,12 @@
 package dev.corrosion.spring.autoconfigure.startup;
 
-import dev.corrosion.spring.autoconfigure.databases.NamedDatabaseException;
-import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
-import dev.corrosion.spring.autoconfigure.lifecycle.SchemaDryRunException;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.InsecureClusterException;
 import dev.corrosion.SchemaException;
 import dev.corrosion.UnusableSecretException;
+import dev.corrosion.spring.autoconfigure.databases.NamedDatabaseException;
+import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
+import dev.corrosion.spring.autoconfigure.lifecycle.SchemaDryRunException;
 import dev.corrosion.spring.listener.InvalidListenerException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.corrosion.spring.autoconfigure.startup;
 
-import dev.corrosion.spring.autoconfigure.EarlyOptions;
 import dev.corrosion.Corrosion;
+import dev.corrosion.spring.autoconfigure.EarlyOptions;
 import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.preinitialize.BackgroundPreinitializer;

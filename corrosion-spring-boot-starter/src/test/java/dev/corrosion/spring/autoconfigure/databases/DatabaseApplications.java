@@ -2,19 +2,19 @@ package dev.corrosion.spring.autoconfigure.databases;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
-import dev.corrosion.spring.autoconfigure.CorrosionDataSourceAutoConfiguration;
-import dev.corrosion.spring.autoconfigure.CorrosionEndpointAutoConfiguration;
-import dev.corrosion.spring.autoconfigure.startup.CorrosionFailureAnalyzer;
-import dev.corrosion.spring.autoconfigure.CorrosionHealthAutoConfiguration;
-import dev.corrosion.spring.autoconfigure.CorrosionListenerAutoConfiguration;
-import dev.corrosion.spring.autoconfigure.CorrosionMetricsAutoConfiguration;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
+import dev.corrosion.spring.autoconfigure.CorrosionDataSourceAutoConfiguration;
+import dev.corrosion.spring.autoconfigure.CorrosionEndpointAutoConfiguration;
+import dev.corrosion.spring.autoconfigure.CorrosionHealthAutoConfiguration;
+import dev.corrosion.spring.autoconfigure.CorrosionListenerAutoConfiguration;
+import dev.corrosion.spring.autoconfigure.CorrosionMetricsAutoConfiguration;
+import dev.corrosion.spring.autoconfigure.startup.CorrosionFailureAnalyzer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

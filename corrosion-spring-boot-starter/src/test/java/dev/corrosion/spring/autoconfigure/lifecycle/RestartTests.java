@@ -3,13 +3,13 @@ package dev.corrosion.spring.autoconfigure.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.spring.CorrosionSchema;
+import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

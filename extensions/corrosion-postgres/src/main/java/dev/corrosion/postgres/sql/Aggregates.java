@@ -16,11 +16,11 @@ import static dev.corrosion.postgres.type.PgType.TIME;
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
 import static dev.corrosion.postgres.type.PgType.UUID;
 
+import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.sql.routines.Decimals;
 import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.sql.routines.Types;
-import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import java.util.ArrayList;

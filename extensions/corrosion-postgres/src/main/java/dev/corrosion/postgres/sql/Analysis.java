@@ -2,9 +2,9 @@ package dev.corrosion.postgres.sql;
 
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
 
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.sql.routines.Lists;
-import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.type.PgType;
 import java.time.ZoneId;
 import java.util.ArrayList;

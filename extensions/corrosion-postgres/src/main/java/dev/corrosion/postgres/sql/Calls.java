@@ -16,13 +16,13 @@ import static dev.corrosion.postgres.type.PgType.TIMESTAMP;
 import static dev.corrosion.postgres.type.PgType.TIMESTAMPTZ;
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
 
+import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.sql.routines.Routine;
 import dev.corrosion.postgres.sql.routines.Routines;
 import dev.corrosion.postgres.sql.routines.TextFunctions;
 import dev.corrosion.postgres.sql.routines.Types;
-import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import java.util.ArrayList;

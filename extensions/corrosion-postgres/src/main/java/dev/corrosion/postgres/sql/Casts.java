@@ -14,13 +14,13 @@ import static dev.corrosion.postgres.type.PgType.TIMESTAMP;
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
 import static dev.corrosion.postgres.type.PgType.UUID;
 
+import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.sql.routines.Routine;
 import dev.corrosion.postgres.sql.routines.Routines;
 import dev.corrosion.postgres.sql.routines.Types;
 import dev.corrosion.postgres.sql.routines.Values;
-import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import java.util.EnumSet;

@@ -5,10 +5,10 @@ import static dev.corrosion.postgres.type.PgType.NUMERIC;
 import static dev.corrosion.postgres.type.PgType.TEXT;
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
 
+import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.sql.routines.Types;
-import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.type.PgType;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package dev.corrosion.postgres.sql;
 
-import dev.corrosion.postgres.sql.routines.Errors;
-import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.sql.CopyOptions.Format;
 import dev.corrosion.postgres.sql.PgStatement.Kind;
 import dev.corrosion.postgres.sql.Tables.Column;
+import dev.corrosion.postgres.sql.routines.Errors;
+import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import java.util.HashMap;

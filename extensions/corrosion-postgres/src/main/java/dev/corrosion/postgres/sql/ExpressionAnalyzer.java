@@ -6,11 +6,11 @@ import static dev.corrosion.postgres.type.PgType.INT8;
 import static dev.corrosion.postgres.type.PgType.NUMERIC;
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
 
+import dev.corrosion.postgres.sql.Expr.Op;
+import dev.corrosion.postgres.sql.Syntax.Value;
 import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.sql.routines.Types;
-import dev.corrosion.postgres.sql.Expr.Op;
-import dev.corrosion.postgres.sql.Syntax.Value;
 import dev.corrosion.postgres.type.PgType;
 import java.math.BigInteger;
 import java.util.ArrayList;

@@ -5,12 +5,12 @@ import static dev.corrosion.postgres.type.PgType.TIMESTAMPTZ;
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
 import static dev.corrosion.postgres.type.PgType.UUID;
 
+import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.sql.routines.Routine;
 import dev.corrosion.postgres.sql.routines.Routines;
 import dev.corrosion.postgres.sql.routines.Types;
-import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.type.PgType;
 import dev.corrosion.sql.SqlNames;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.corrosion.postgres.sql;
 
-import dev.corrosion.postgres.sql.routines.Errors;
-import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.sql.Syntax.Operator;
 import dev.corrosion.postgres.sql.Syntax.Value;
+import dev.corrosion.postgres.sql.routines.Errors;
+import dev.corrosion.postgres.sql.routines.Lists;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,11 +4,11 @@ import static dev.corrosion.postgres.type.PgType.BOOL;
 import static dev.corrosion.postgres.type.PgType.NUMERIC;
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
 
-import dev.corrosion.postgres.sql.routines.Errors;
-import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.catalog.CatalogTables;
 import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.sql.Query.Field;
+import dev.corrosion.postgres.sql.routines.Errors;
+import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import java.util.ArrayList;

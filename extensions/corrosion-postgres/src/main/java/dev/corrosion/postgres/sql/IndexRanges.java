@@ -3,9 +3,9 @@ package dev.corrosion.postgres.sql;
 import static dev.corrosion.postgres.type.PgType.DATE;
 import static dev.corrosion.postgres.type.PgType.NUMERIC;
 
+import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.sql.routines.Types;
-import dev.corrosion.postgres.sql.Expr.Op;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

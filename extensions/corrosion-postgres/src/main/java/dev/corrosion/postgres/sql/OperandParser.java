@@ -2,14 +2,14 @@ package dev.corrosion.postgres.sql;
 
 import static dev.corrosion.postgres.type.PgType.BOOL;
 
-import dev.corrosion.postgres.sql.routines.Errors;
-import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.sql.Syntax.Call;
 import dev.corrosion.postgres.sql.Syntax.Cast;
 import dev.corrosion.postgres.sql.Syntax.Literal;
 import dev.corrosion.postgres.sql.Syntax.Operator;
 import dev.corrosion.postgres.sql.Syntax.Use;
 import dev.corrosion.postgres.sql.Syntax.Value;
+import dev.corrosion.postgres.sql.routines.Errors;
+import dev.corrosion.postgres.sql.routines.Lists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

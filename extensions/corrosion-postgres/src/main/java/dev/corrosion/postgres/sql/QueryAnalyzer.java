@@ -2,10 +2,10 @@ package dev.corrosion.postgres.sql;
 
 import static dev.corrosion.postgres.type.PgType.UNKNOWN;
 
+import dev.corrosion.postgres.sql.Query.Field;
 import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.sql.routines.Types;
-import dev.corrosion.postgres.sql.Query.Field;
 import dev.corrosion.postgres.type.PgType;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.corrosion.postgres.sql;
 
-import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.sql.Syntax.From;
 import dev.corrosion.postgres.sql.Syntax.Side;
 import dev.corrosion.postgres.sql.Syntax.Statement;
 import dev.corrosion.postgres.sql.Syntax.Value;
+import dev.corrosion.postgres.sql.routines.Errors;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

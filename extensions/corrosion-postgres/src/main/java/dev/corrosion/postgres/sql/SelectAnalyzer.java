@@ -3,10 +3,10 @@ package dev.corrosion.postgres.sql;
 import static dev.corrosion.postgres.type.PgType.BOOL;
 import static dev.corrosion.postgres.type.PgType.INT8;
 
-import dev.corrosion.postgres.sql.routines.Errors;
-import dev.corrosion.postgres.sql.routines.Lists;
 import dev.corrosion.postgres.sql.Expr.Op;
 import dev.corrosion.postgres.sql.Query.Field;
+import dev.corrosion.postgres.sql.routines.Errors;
+import dev.corrosion.postgres.sql.routines.Lists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -1,12 +1,12 @@
 package dev.corrosion.postgres.sql;
 
+import dev.corrosion.memory.HeapFullException;
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.sql.routines.Decimals;
 import dev.corrosion.postgres.sql.routines.Routine;
 import dev.corrosion.postgres.sql.routines.Routines;
 import dev.corrosion.postgres.sql.routines.Types;
 import dev.corrosion.postgres.sql.routines.Values;
-import dev.corrosion.memory.HeapFullException;
-import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import dev.corrosion.store.ConnectionExtension;

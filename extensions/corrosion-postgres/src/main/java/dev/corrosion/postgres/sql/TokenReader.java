@@ -1,7 +1,7 @@
 package dev.corrosion.postgres.sql;
 
-import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.sql.Token.Kind;
+import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.type.PgException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static dev.corrosion.postgres.type.PgType.FLOAT4;
 import static dev.corrosion.postgres.type.PgType.FLOAT8;
 import static dev.corrosion.postgres.type.PgType.INTERVAL;
 
-import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.sql.Token.Kind;
+import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import java.util.Objects;
