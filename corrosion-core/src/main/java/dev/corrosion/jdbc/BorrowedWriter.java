@@ -145,7 +145,7 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
                 warn(revokeIfIdle(idleNanos, () -> tookTooLong(why, true)), why);
             } else if (urgentLeft <= 0 && urgent.getAsBoolean()) {
                 String why = "it was idle for " + options.urgentIdleTimeout()
-                        + " and a change of the service catalogue was waiting";
+                        + " and a change with priority, such as a registration of a service, was waiting";
                 warn(revokeIfIdle(urgentNanos, () -> tookTooLong(why, true)), why);
             } else {
                 await(Math.min(Math.min(left, idleLeft), Math.max(urgentLeft, URGENT_CHECK_NANOS)));

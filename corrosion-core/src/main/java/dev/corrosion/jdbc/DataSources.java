@@ -41,7 +41,7 @@ public final class DataSources implements AutoCloseable {
      * @param database database of the node
      * @param transactions runs transactions on the same database
      * @param onRead called before each read
-     * @param urgent whether a change of the service catalogue waits for the writer
+     * @param urgent whether a change with priority waits for the writer
      */
     public DataSources(Database database, TransactionRunner transactions, Runnable onRead, BooleanSupplier urgent) {
         this.urgent = urgent;

@@ -213,7 +213,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
                 context.database(),
                 replication.writer()::writeAlone,
                 replication::beforeRead,
-                replication::isCatalogueWaiting);
+                replication::isPriorityWaiting);
         ClockSkew clocks = new ClockSkew(context, membership);
         this.parts = new NodeParts(
                 context,
@@ -306,6 +306,11 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
                     null);
         }
         return replication.writer().write(statements);
+    }
+
+    @Override
+    public boolean hasPriority(List<Statement> statements) {
+        return replication.priority().areWrittenBy(statements);
     }
 
     @Override

@@ -6,11 +6,13 @@ import dev.corrosion.NodeStatus;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.replica.ParkedRows;
 import dev.corrosion.feature.Software;
+import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.SqliteVersion;
+import dev.corrosion.store.Statements;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -106,7 +108,13 @@ final class StatusReport {
         warnings.addAll(parts.clocks().warnings());
         warnings.addAll(parts.expiry().warnings());
         warnings.addAll(parts.backups().warnings());
-        warnings.addAll(GivenUpRows.warnings(parts));
+        List<String> tables = parts.context().replica().tables().stream()
+                .map(ReplicatedTable::name)
+                .toList();
+        for (ReservedTables owner : ReservedTables.ALL) {
+            warnings.addAll(
+                    owner.warnings(tables, sql -> parts.context().database().read(c -> Statements.query(c, sql))));
+        }
         return warnings;
     }
 }

@@ -156,6 +156,19 @@ public final class ClusterTables {
                         one -> SqlNames.lower(one.shape().name()), LinkedHashMap::new, Collectors.toList()));
     }
 
+    /** Returns the tables with priority, in lower case. This node's own declaration of a table overrules those of others. */
+    public Set<String> withPriority() {
+        Set<String> tables = new HashSet<>();
+        declarations.values().stream()
+                .filter(one -> TableOrigin.of(one) == TableOrigin.PRIORITY)
+                .forEach(one -> tables.add(SqlNames.lower(one.shape().name())));
+        own.stream()
+                .flatMap(id -> find(id).stream())
+                .filter(one -> TableOrigin.of(one) != TableOrigin.PRIORITY)
+                .forEach(one -> tables.remove(SqlNames.lower(one.shape().name())));
+        return tables;
+    }
+
     /** Returns the ids of this node's present schema. */
     public List<Long> own() {
         return List.copyOf(own);

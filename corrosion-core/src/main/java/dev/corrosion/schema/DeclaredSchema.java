@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
 import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.crdt.TableOptions;
+import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
@@ -60,9 +61,9 @@ record DeclaredSchema(List<Table> tables, List<Other> others) {
                 .findFirst();
     }
 
-    /** Returns whether the application declares tables, besides those of its shared listeners. */
+    /** Returns whether the application declares tables, besides reserved ones. */
     boolean hasOwnTables() {
-        return tables.stream().anyMatch(table -> !ReplicationRules.isProvided(table.name()));
+        return tables.stream().anyMatch(table -> !ReservedTables.contains(table.name()));
     }
 
     Optional<Other> other(Kind kind, String name) {

@@ -81,7 +81,7 @@ public final class KeptTables {
     }
 
     /** Adds the schema that has just been applied. */
-    void declare(DeclaredSchema schema, Instant now) throws SQLException {
+    void declare(DeclaredSchema schema, Map<String, TableOrigin> origins, Instant now) throws SQLException {
         ClusterTables.createTable(connection);
         ClusterTables before = ClusterTables.read(connection);
         boolean clustered = InsertStatement.isClustered(connection);
@@ -89,7 +89,12 @@ public final class KeptTables {
         ClusterTables known = (clustered ? before : ClusterTables.NONE)
                 .declaring(schema.tables().stream()
                         .flatMap(table -> TableShapes.of(table).stream())
-                        .map(shape -> new TableDeclaration(application, shape, since))
+                        .map(shape -> new TableDeclaration(
+                                application
+                                        + origins.getOrDefault(SqlNames.lower(shape.name()), TableOrigin.APPLICATION)
+                                                .suffix,
+                                shape,
+                                since))
                         .toList());
         known = known.plus(unannounced(known, since));
         if (!known.isSameAs(before)) {
@@ -188,11 +193,11 @@ public final class KeptTables {
         }
         TableShape shape = TableShapes.of(connection, table).orElse(null);
         TableDeclaration latest = declarations.get(declarations.size() - 1);
+        List<String> applications =
+                declarations.stream().map(TableOrigin::application).toList();
         return shape != null
                 && Set.copyOf(shape.columns()).equals(Set.copyOf(latest.shape().columns()))
                 && declarations.stream().noneMatch(one -> TableConflict.exists(one, latest))
-                && (declarations.stream().allMatch(one -> one.application().isEmpty())
-                        || declarations.stream()
-                                .anyMatch(one -> one.application().equals(application)));
+                && (applications.stream().allMatch(String::isEmpty) || applications.contains(application));
     }
 }

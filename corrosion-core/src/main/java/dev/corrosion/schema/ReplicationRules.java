@@ -3,6 +3,7 @@ package dev.corrosion.schema;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.Change;
+import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
@@ -16,7 +17,6 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -35,14 +35,6 @@ final class ReplicationRules {
     private static final Pattern NUMBERED = Pattern.compile("(?i)\\b((SMALL|BIG)?SERIAL|IDENTITY|AUTO_INCREMENT)\\b");
 
     private static final List<String> RESERVED = List.of("corrosion_", "__corrosion");
-
-    /** Reserved names that libraries of this product declare, for listeners whose rows are shared among instances. */
-    private static final Set<String> PROVIDED = Set.of(
-            "corrosion_deliveries",
-            "corrosion_failed_deliveries",
-            "corrosion_listeners",
-            "corrosion_listener_queries",
-            "corrosion_scheduled_runs");
 
     static final String UNIQUE =
             "UNIQUE constraints besides the primary key cannot be guaranteed: two nodes may write one row each, and both rows exist after"
@@ -75,16 +67,8 @@ final class ReplicationRules {
         checkChecks();
     }
 
-    /**
-     * Returns whether a table belongs to this product. Such a table is the memory of the cluster, so it stays when an
-     * application does not declare it for a while.
-     */
-    static boolean isProvided(String table) {
-        return PROVIDED.contains(table);
-    }
-
     static boolean isReserved(String name) {
-        return !isProvided(name) && RESERVED.stream().anyMatch(SqlNames.lower(name)::startsWith);
+        return !ReservedTables.contains(name) && RESERVED.stream().anyMatch(SqlNames.lower(name)::startsWith);
     }
 
     /** Rejects names reserved for the node's own tables and triggers. */

@@ -1,6 +1,7 @@
 package dev.corrosion.schema;
 
 import dev.corrosion.SchemaPlan.Kind;
+import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
@@ -72,7 +73,7 @@ record SchemaMemory(Set<Entry> entries) {
                     .filter(item -> item.type().equals(entry.type()) && SqlNames.same(item.name(), entry.name()))
                     .findFirst();
             boolean givenUp =
-                    giveUp && entry.type().equals(PresentSchema.TABLE) && !ReplicationRules.isProvided(entry.name());
+                    giveUp && entry.type().equals(PresentSchema.TABLE) && !ReservedTables.contains(entry.name());
             if (kept.isPresent() && !givenUp && !now.has(entry.type(), entry.name())) {
                 now.entries.add(entry);
             }

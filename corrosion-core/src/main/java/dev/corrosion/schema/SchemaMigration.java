@@ -7,6 +7,7 @@ import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.crdt.replica.SchemaChanges;
+import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.store.SqlErrors;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,7 +124,7 @@ public final class SchemaMigration {
             }
             memory.update(
                     connection, declared, PresentSchema.read(connection), allowDestructive && declared.hasOwnTables());
-            new KeptTables(connection, replication, application).declare(declared, now);
+            new KeptTables(connection, replication, application).declare(declared, TableOrigin.read(sources), now);
             return asPlan(steps);
         } catch (SQLException e) {
             throw new SchemaException("failed to apply the schema: " + SqlErrors.reason(e), e);
@@ -173,7 +174,7 @@ public final class SchemaMigration {
         List<String> undeclared = replicated.stream()
                 .filter(table -> declared.table(table).isEmpty()
                         && memory.isDeclaredNow(table)
-                        && !ReplicationRules.isProvided(table))
+                        && !ReservedTables.contains(table))
                 .sorted()
                 .toList();
         if (!undeclared.isEmpty() && (!allowDestructive || !declared.hasOwnTables())) {

@@ -13,6 +13,7 @@ import dev.corrosion.SchemaPlan.DropTable;
 import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.SchemaPlan.RebuildTable;
 import dev.corrosion.SchemaPlan.Step;
+import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.schema.DeclaredSchema.Other;
 import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.schema.PlannedStep.Keeping;
@@ -311,7 +312,7 @@ final class SchemaPlanner {
             boolean ours = memory.hasTable(item.name());
             if (item.type().equals(PresentSchema.TABLE)
                     && ours
-                    && !ReplicationRules.isProvided(item.name())
+                    && !ReservedTables.contains(item.name())
                     && declared.table(item.name()).isEmpty()) {
                 add(new DropTable(item.name(), List.of("DROP TABLE " + quote(item.name()))));
             }

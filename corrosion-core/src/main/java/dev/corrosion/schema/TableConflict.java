@@ -1,5 +1,6 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.protocol.TableShape.Column;
@@ -10,9 +11,6 @@ import java.util.stream.Collectors;
 
 /** Compares two declarations of a table name. */
 public final class TableConflict {
-
-    /** Declared by libraries, of which applications have different versions. */
-    private static final Set<String> OF_LIBRARIES = Set.of("services", "checks", "machines", "config");
 
     private static final int MAX_DESCRIBED = 600;
 
@@ -28,16 +26,17 @@ public final class TableConflict {
         if (!a.hasRowsOf(b)) {
             return true;
         }
-        if (one.application().isEmpty()
-                || other.application().isEmpty()
-                || OF_LIBRARIES.contains(a.name())
-                || ReplicationRules.isProvided(a.name())) {
+        if (mayBeAnyRelease(one) || mayBeAnyRelease(other) || ReservedTables.contains(a.name())) {
             return !only(a, b, Column::affinity).isEmpty()
                     && !only(b, a, Column::affinity).isEmpty();
         }
         return !one.application().equals(other.application())
                 && !(only(a, b, TableConflict::definition).isEmpty()
                         && only(b, a, TableConflict::definition).isEmpty());
+    }
+
+    private static boolean mayBeAnyRelease(TableDeclaration declaration) {
+        return declaration.application().isEmpty() || TableOrigin.of(declaration) != TableOrigin.APPLICATION;
     }
 
     /** Returns whether one of the tables may refuse a row of the other. */

@@ -225,6 +225,43 @@ class ClusteredSchemaTest extends SchemaTestBase {
                 .hasMessageContaining("no literal");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"library", "priority"})
+    void applicationsMayHaveDifferentVersionsOfALibrary(String origin) {
+        List<TableDeclaration> before = database.read(ClusterTables::read).all();
+
+        assertThat(migrate("-- corrosion:" + origin + " t\n" + OWN)).matches(SchemaPlan::isEmpty);
+
+        ClusterTables known = database.read(ClusterTables::read);
+        TableDeclaration own = known.find(known.own().get(0)).orElseThrow();
+        assertThat(TableOrigin.application(own)).isEqualTo(before.get(0).application());
+        assertThat(own.shape()).isEqualTo(before.get(0).shape());
+        assertThat(known.withPriority().contains("t")).isEqualTo(origin.equals("priority"));
+        assertThat(TableConflict.exists(own, declaration("mail", OWN.replace("a)", "a, b)"), 2)))
+                .isFalse();
+        assertThat(TableConflict.exists(own, declaration("mail", OWN.replace("a)", "c)"), 2)))
+                .isTrue();
+    }
+
+    @Test
+    void priorityOfOthersHoldsForKeptTablesOnly() {
+        String mail = "mail" + TableOrigin.PRIORITY.suffix;
+
+        learn(declaration(mail, ORDERS, 1), declaration(mail, OWN, 1));
+
+        assertThat(database.read(ClusterTables::read).withPriority()).containsExactly("orders");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"checks", "config"})
+    void nameOfALibrarysTableDoesNotHideAConflict(String name) {
+        String table = "CREATE TABLE " + name + " (id TEXT PRIMARY KEY, a);";
+
+        assertThat(TableConflict.exists(
+                        declaration("shop", table, 1), declaration("mail", table.replace("a)", "a, b)"), 2)))
+                .isTrue();
+    }
+
     @Test
     void tellsReleasesFromConflicts() {
         String more = OWN.replace("a)", "a, b)");

@@ -40,6 +40,8 @@ class WholeRowsTest {
     private static final String SCHEMA = """
             CREATE TABLE orders (id INTEGER PRIMARY KEY, customer TEXT, state TEXT);
             CREATE TABLE lines (id INTEGER PRIMARY KEY, text TEXT);
+            CREATE TABLE checks (id INTEGER PRIMARY KEY);
+            -- corrosion:priority services
             CREATE TABLE services (id INTEGER PRIMARY KEY, host TEXT, status TEXT);
             """;
 
@@ -86,8 +88,12 @@ class WholeRowsTest {
             public void committed(NodeRun process) {
                 assertThat(process.node().query("SELECT * FROM orders WHERE customer IS NULL OR state IS NULL"))
                         .isEmpty();
-                assertThat(process.node().query("SELECT * FROM services WHERE host IS NULL"))
-                        .isEmpty();
+                if (!process.node()
+                        .query("SELECT 1 FROM sqlite_schema WHERE name = 'services'")
+                        .isEmpty()) {
+                    assertThat(process.node().query("SELECT * FROM services WHERE host IS NULL"))
+                            .isEmpty();
+                }
                 if (orderChecked) {
                     assertThat(process.node().query("SELECT id FROM lines EXCEPT SELECT id FROM orders"))
                             .as("lines without order")
@@ -277,8 +283,12 @@ class WholeRowsTest {
         }
     }
 
-    @Test
-    void catalogueWaitsLessThanASecondAndTakesNothingElseAlong() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void priorityWaitsLessThanASecondAndTakesNothingElseAlong(boolean keptForOthers) {
+        if (keptForOthers) {
+            reader.schema = SCHEMA.substring(0, SCHEMA.indexOf("-- corrosion:priority"));
+        }
         start();
         withhold(writer, order(1), "INSERT INTO services VALUES (1, 'a', 'STARTING')");
         write(writer, "INSERT INTO services VALUES (2, 'b', 'UP')", "UPDATE services SET status = 'UP'");
@@ -289,6 +299,20 @@ class WholeRowsTest {
         withheld.clear();
         awaitRows("services WHERE id = 1 AND status = 'UP'", 1, 5);
         assertThat(count("lines")).isEqualTo(1);
+    }
+
+    @Test
+    void tableOfTheApplicationKeepsTheWritersOrderWhateverItsName() {
+        start();
+        withhold(writer, order(1));
+        write(writer, "INSERT INTO checks VALUES (1)");
+
+        run(5);
+        assertThat(count("checks")).isZero();
+
+        withheld.clear();
+        awaitRows("checks", 1, 10);
+        assertThat(count("orders")).isOne();
     }
 
     @Test

@@ -45,6 +45,7 @@ public final class CatalogTables {
     static final String SERVING = "(status = 'UP' OR status = 'DOWN' AND status_detail GLOB '" + UNHEALTHY + "*')";
 
     private static final String TABLES = """
+            -- corrosion:priority machines services checks
             CREATE TABLE machines (
                 node_id TEXT NOT NULL PRIMARY KEY,
                 name TEXT NOT NULL DEFAULT '',

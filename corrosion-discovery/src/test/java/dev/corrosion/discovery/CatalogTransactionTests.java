@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.spring.LiveStreams;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +45,20 @@ class CatalogTransactionTests {
                     .as("maintained, not run again after each change")
                     .singleElement()
                     .matches(subscription -> subscription.tier() < 4);
+        }
+    }
+
+    @Test
+    void tablesAreDeclaredWithPriority(@TempDir Path directory) {
+        try (Corrosion node = Corrosion.open(CorrosionOptions.builder()
+                .database(directory.resolve("data.db"))
+                .schema(CatalogTables.SCHEMA.sql() + "CREATE TABLE orders (id TEXT PRIMARY KEY);")
+                .port(0)
+                .build())) {
+            assertThat(node.status().tables())
+                    .filteredOn(
+                            table -> WriteSubmitter.of(node).hasPriority(List.of(Statement.of("DELETE FROM " + table))))
+                    .containsExactlyInAnyOrder("machines", "services", "checks");
         }
     }
 

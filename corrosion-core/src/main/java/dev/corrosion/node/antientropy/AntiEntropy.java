@@ -72,7 +72,7 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
                 replication.applier()::peerHolds,
                 holdBack,
                 progress::phase);
-        this.tables = new TableExchange(context, members, guard, subscriptions);
+        this.tables = new TableExchange(context, members, guard, subscriptions, replication.priority());
         SnapshotRecovery recovery =
                 new SnapshotRecovery(context, tombstones, replication, subscriptions, server, tables);
         this.client = new SyncClient(

@@ -2,6 +2,7 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.feature.Feature;
+import dev.corrosion.node.replication.PriorityTables;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.PeerQuota;
@@ -16,6 +17,7 @@ import dev.corrosion.protocol.Wire;
 import dev.corrosion.schema.ClusterTables;
 import dev.corrosion.schema.KeptTables;
 import dev.corrosion.schema.TableConflict;
+import dev.corrosion.schema.TableOrigin;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.DatabaseClosedException;
 import dev.corrosion.store.WriteTask;
@@ -55,6 +57,7 @@ public final class TableExchange {
     private final MemberView members;
     private final WriteGuard guard;
     private final Subscriptions subscriptions;
+    private final PriorityTables priority;
     private final PeerQuota waiting;
     private final RateLimitedLog warnings;
     private volatile ClusterTables known;
@@ -70,14 +73,21 @@ public final class TableExchange {
 
     private List<String> logged = List.of();
 
-    TableExchange(NodeContext context, MemberView members, WriteGuard guard, Subscriptions subscriptions) {
+    TableExchange(
+            NodeContext context,
+            MemberView members,
+            WriteGuard guard,
+            Subscriptions subscriptions,
+            PriorityTables priority) {
         this.context = context;
         this.members = members;
         this.guard = guard;
         this.subscriptions = subscriptions;
+        this.priority = priority;
         this.waiting = new PeerQuota(MAX_WAITING, 2, "declarations of tables", context.loop()::now);
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, context.loop()::now);
         this.known = context.database().read(ClusterTables::read);
+        priority.set(known.withPriority());
         members.addListener(this::memberChanged);
     }
 
@@ -214,6 +224,7 @@ public final class TableExchange {
                 return;
             }
             known = now;
+            priority.set(now.withPriority());
             state++;
         }
         logConflicts();
@@ -269,8 +280,9 @@ public final class TableExchange {
     }
 
     private String name(Declarer one) {
-        if (!one.declaration().application().isEmpty()) {
-            return "application " + one.declaration().application();
+        String application = TableOrigin.application(one.declaration());
+        if (!application.isEmpty()) {
+            return "application " + application;
         }
         String name = one.node().equals(context.self())
                 ? context.options().name()

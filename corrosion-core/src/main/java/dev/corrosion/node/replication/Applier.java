@@ -65,6 +65,7 @@ public final class Applier {
     private final NodeCounters counters;
     private final Listener listener;
     private final Predicate<ReceivedVersions> admitted;
+    private final PriorityTables priority;
     private final Clock clock;
     private final RejectedVersions rejections = new RejectedVersions();
     private final RateLimitedLog warnings;
@@ -83,12 +84,14 @@ public final class Applier {
             NodeCounters counters,
             Listener listener,
             Predicate<ReceivedVersions> admitted,
+            PriorityTables priority,
             Clock clock) {
         this.replica = replica;
         this.ledger = ledger;
         this.counters = counters;
         this.listener = listener;
         this.admitted = admitted;
+        this.priority = priority;
         this.clock = clock;
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, counters.timings::now);
         this.holdBack = new HoldBackQueue(counters.timings.now());
@@ -150,7 +153,7 @@ public final class Applier {
             if (event instanceof ReceivedVersions received) {
                 receive(connection, received, now, outcome);
             } else if (event instanceof ApplyEvent.Overtaking late) {
-                receive(connection, late.versions(), now - HoldBackQueue.MAX_CATALOGUE_DELAY.toNanos(), outcome);
+                receive(connection, late.versions(), now - HoldBackQueue.MAX_PRIORITY_DELAY.toNanos(), outcome);
             } else if (event instanceof ApplyEvent.Compared compared) {
                 holdBack.compared(compared);
             } else if (event instanceof ApplyEvent.FetchFailed fetch) {
@@ -252,7 +255,7 @@ public final class Applier {
             for (VersionPart part : changes.parts()) {
                 if (!isOwn(part.actor(), part.version(), outcome)
                         && completes(connection, part, outcome.transaction.update)) {
-                    holdBack.add(new PendingVersion(received, part, now));
+                    holdBack.add(new PendingVersion(received, part, priority.areChangedBy(part), now));
                 }
                 if (!received.fetched()) {
                     outcome.senders.put(part.actor(), received.from());

@@ -26,7 +26,7 @@ public sealed interface ApplyEvent
      */
     record Compared(long task, ActorId peer, Map<ActorId, RangeSet> needed, boolean consistent) implements ApplyEvent {}
 
-    /** Pushed versions of the service catalogue that have waited in the queue for as long as they may be held back. */
+    /** Pushed versions with priority that have waited in the queue for as long as they may be held back. */
     record Overtaking(ReceivedVersions versions) implements ApplyEvent {}
 
     /** A fetch has failed or was cancelled, so nobody knows what its versions depend on. */

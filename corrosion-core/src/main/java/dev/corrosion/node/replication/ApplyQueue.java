@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * meanwhile forms the next batch, so batches grow with the load. Messages that are not urgent are gathered for {@link
  * #GATHERING} or until the next local read or write, since a transaction costs more than the changes in it.
  *
- * <p>Pushed versions of the service catalogue overtake a backlog after {@link HoldBackQueue#MAX_CATALOGUE_DELAY}.
+ * <p>Pushed versions with priority overtake a backlog after {@link HoldBackQueue#MAX_PRIORITY_DELAY}.
  *
  * <p>If a batch fails because of one version, it runs again with a savepoint for each, so that the others succeed.
  *
@@ -51,7 +51,7 @@ public final class ApplyQueue {
     /** Queued bytes from which senders are held back. */
     private static final long MAX_WAITING_BYTES = 32L << 20;
 
-    /** Bytes of one batch, which is one SQLite transaction. The service catalogue waits for its end. */
+    /** Bytes of one batch, which is one SQLite transaction. Changes with priority wait for its end. */
     private static final long MAX_BATCH_BYTES = 1L << 20;
 
     private static final int MAX_BATCH_MESSAGES = 1000;
@@ -69,20 +69,21 @@ public final class ApplyQueue {
 
     private record Item(ApplyEvent event, long bytes, CompletableFuture<Void> settled) {}
 
-    /** The versions of a queued message that change the service catalogue, and the time from which they overtake. */
-    private record Catalogue(CompletableFuture<Void> settled, ReceivedVersions versions, long due) {}
+    /** The versions of a queued message that have priority, and the time from which they overtake. */
+    private record Overtaker(CompletableFuture<Void> settled, ReceivedVersions versions, long due) {}
 
     private static final CompletableFuture<Void> NOTHING = CompletableFuture.completedFuture(null);
 
     private final Database database;
     private final Applier applier;
     private final EventLoop loop;
+    private final PriorityTables priority;
     private final Predicate<ReceivedVersions> urgent;
     private final Deque<Item> waiting = new ArrayDeque<>();
-    private final Deque<Catalogue> catalogue = new ArrayDeque<>();
+    private final Deque<Overtaker> overtakers = new ArrayDeque<>();
     private final List<CompletableFuture<Void>> heldBack = new ArrayList<>();
     private final AtomicBoolean ticking = new AtomicBoolean();
-    private CompletableFuture<Void> lastOfCatalogue = NOTHING;
+    private CompletableFuture<Void> lastWithPriority = NOTHING;
     private long waitingBytes;
     private boolean busy;
 
@@ -106,10 +107,16 @@ public final class ApplyQueue {
      *
      * @param urgent whether a message is applied at once
      */
-    public ApplyQueue(Database database, Applier applier, EventLoop loop, Predicate<ReceivedVersions> urgent) {
+    public ApplyQueue(
+            Database database,
+            Applier applier,
+            EventLoop loop,
+            PriorityTables priority,
+            Predicate<ReceivedVersions> urgent) {
         this.database = database;
         this.applier = applier;
         this.loop = loop;
+        this.priority = priority;
         this.urgent = urgent;
         this.begun = loop.now() - GATHERING.toNanos();
     }
@@ -118,15 +125,15 @@ public final class ApplyQueue {
         CompletableFuture<Void> settled = new CompletableFuture<>();
         CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
         boolean hurry = !(event instanceof ReceivedVersions received) || urgent.test(received) || isHolding();
-        ReceivedVersions ofCatalogue = catalogueOf(event);
+        ReceivedVersions overtaking = withPriority(event);
         synchronized (this) {
             hurried |= hurry;
             long bytes = event instanceof ReceivedVersions received ? bytes(received.message()) : OTHER_MESSAGE_BYTES;
             waiting.add(new Item(event, bytes, settled));
-            if (ofCatalogue != null) {
-                lastOfCatalogue = settled;
-                catalogue.add(
-                        new Catalogue(settled, ofCatalogue, loop.now() + HoldBackQueue.MAX_CATALOGUE_DELAY.toNanos()));
+            if (overtaking != null) {
+                lastWithPriority = settled;
+                overtakers.add(
+                        new Overtaker(settled, overtaking, loop.now() + HoldBackQueue.MAX_PRIORITY_DELAY.toNanos()));
             }
             waitingBytes += bytes;
             if (waitingBytes > MAX_WAITING_BYTES) {
@@ -138,13 +145,12 @@ public final class ApplyQueue {
         return new Receipt(room, settled);
     }
 
-    private static @Nullable ReceivedVersions catalogueOf(ApplyEvent event) {
+    private @Nullable ReceivedVersions withPriority(ApplyEvent event) {
         if (event instanceof ReceivedVersions received
                 && !received.fetched()
                 && received.message() instanceof Changes changes) {
-            List<VersionPart> parts = changes.parts().stream()
-                    .filter(PendingVersion::changesCatalogue)
-                    .toList();
+            List<VersionPart> parts =
+                    changes.parts().stream().filter(priority::areChangedBy).toList();
             return parts.isEmpty() ? null : received.with(new Changes(parts));
         }
         return null;
@@ -176,8 +182,8 @@ public final class ApplyQueue {
         return waitingBytes > MAX_WAITING_BYTES;
     }
 
-    synchronized boolean isCatalogueWaiting() {
-        return !lastOfCatalogue.isDone();
+    synchronized boolean isPriorityWaiting() {
+        return !lastWithPriority.isDone();
     }
 
     /** Returns whether more is queued than one batch takes. */
@@ -224,8 +230,8 @@ public final class ApplyQueue {
         while (item != null && (batch.isEmpty() || bytes + item.bytes() <= MAX_BATCH_BYTES)) {
             bytes += item.bytes();
             batch.add(waiting.remove());
-            if (!catalogue.isEmpty() && catalogue.element().settled() == item.settled()) {
-                catalogue.remove();
+            if (!overtakers.isEmpty() && overtakers.element().settled() == item.settled()) {
+                overtakers.remove();
             }
             item = batch.size() < MAX_BATCH_MESSAGES ? waiting.peek() : null;
         }
@@ -235,8 +241,8 @@ public final class ApplyQueue {
     /** Their messages stay queued, and these versions are skipped as known when their turn comes. Guarded by this. */
     private void takeOvertaking(List<Item> batch) {
         long bytes = 0;
-        while (!catalogue.isEmpty() && begun - catalogue.element().due() >= 0 && bytes < MAX_BATCH_BYTES) {
-            ReceivedVersions versions = catalogue.remove().versions();
+        while (!overtakers.isEmpty() && begun - overtakers.element().due() >= 0 && bytes < MAX_BATCH_BYTES) {
+            ReceivedVersions versions = overtakers.remove().versions();
             bytes += bytes(versions.message());
             batch.add(new Item(new ApplyEvent.Overtaking(versions), 0, new CompletableFuture<>()));
         }
@@ -303,7 +309,7 @@ public final class ApplyQueue {
                 batch = new ArrayList<>(batch);
                 batch.addAll(waiting);
                 waiting.clear();
-                catalogue.clear();
+                overtakers.clear();
             }
         }
         for (Item item : batch) {

@@ -42,8 +42,8 @@ final class HoldBackQueue {
     /** Longest wait. It covers a failed request and the round of anti-entropy that follows. */
     static final Duration MAX_DELAY = Duration.ofSeconds(15);
 
-    /** Longest wait of a version that changes the service catalogue. */
-    static final Duration MAX_CATALOGUE_DELAY = Duration.ofMillis(500);
+    /** Longest wait of a version that changes one of the {@link PriorityTables}. */
+    static final Duration MAX_PRIORITY_DELAY = Duration.ofMillis(500);
 
     /** Estimated size of all versions in memory. */
     static final long MAX_BYTES = 16L << 20;
@@ -326,14 +326,14 @@ final class HoldBackQueue {
             expired.forEach(fetch -> VersionSets.add(overdue, missing(fetch.needed(), Map.of(), target)));
             VersionSets.add(overdue, releaseEarly(withPredecessors(late), target));
         }
-        List<PendingVersion> catalogue = olderThan(pushed.catalogue(), MAX_CATALOGUE_DELAY);
+        List<PendingVersion> overtaking = olderThan(pushed.withPriority(), MAX_PRIORITY_DELAY);
         for (Fetch fetch : waiting) {
-            if (catalogue.addAll(olderThan(fetch.versions.catalogue(), MAX_CATALOGUE_DELAY))) {
+            if (overtaking.addAll(olderThan(fetch.versions.withPriority(), MAX_PRIORITY_DELAY))) {
                 fetch.begun = true;
                 skip(fetch.needed());
             }
         }
-        releaseEarly(catalogue, target);
+        releaseEarly(overtaking, target);
     }
 
     private List<PendingVersion> withPredecessors(List<PendingVersion> late) {

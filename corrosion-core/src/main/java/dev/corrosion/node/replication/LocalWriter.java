@@ -19,7 +19,6 @@ import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.sql.GeneratedIds;
-import dev.corrosion.sql.ServiceCatalogue;
 import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.SqlErrors;
@@ -62,23 +61,26 @@ public final class LocalWriter {
     private final NodeCounters counters;
     private final Clock clock;
     private final WriteGuard guard;
+    private final PriorityTables priority;
     private final Listener listener;
     private final GeneratedIds ids = new GeneratedIds();
     private final Runnable beforeWrite;
     private volatile @Nullable String refusal;
-    private volatile CompletableFuture<?> lastOfCatalogue = CompletableFuture.completedFuture(true);
+    private volatile CompletableFuture<?> lastWithPriority = CompletableFuture.completedFuture(true);
 
     /**
      * @param beforeWrite called before each transaction, to apply received changes first: the writer may have heard of
      *     them, and its own must win
      */
-    public LocalWriter(NodeContext context, WriteGuard guard, Listener listener, Runnable beforeWrite) {
+    public LocalWriter(
+            NodeContext context, WriteGuard guard, PriorityTables priority, Listener listener, Runnable beforeWrite) {
         this.beforeWrite = beforeWrite;
         this.database = context.database();
         this.replica = context.replica();
         this.counters = context.counters();
         this.clock = context.clock();
         this.guard = guard;
+        this.priority = priority;
         this.listener = listener;
     }
 
@@ -99,17 +101,17 @@ public final class LocalWriter {
         if (refusal != null) {
             return counted(refused());
         }
-        boolean urgent = ServiceCatalogue.isWrittenBy(statements);
+        boolean urgent = priority.areWrittenBy(statements);
         CompletableFuture<Committed> written =
                 database.write(new Transaction(connection -> execute(connection, statements), false, urgent));
         if (urgent) {
-            lastOfCatalogue = written;
+            lastWithPriority = written;
         }
         return counted(written.thenApply(Committed::result));
     }
 
-    boolean isCatalogueWaiting() {
-        return !lastOfCatalogue.isDone();
+    boolean isPriorityWaiting() {
+        return !lastWithPriority.isDone();
     }
 
     /**

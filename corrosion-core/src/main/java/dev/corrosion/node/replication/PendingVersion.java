@@ -6,7 +6,6 @@ import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.protocol.Changes;
 import dev.corrosion.protocol.EmptyVersions;
 import dev.corrosion.protocol.VersionPart;
-import dev.corrosion.sql.ServiceCatalogue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,28 +32,38 @@ final class PendingVersion {
     /** Estimated size, including parts on disk, since they make the transaction longer that applies them. */
     final long bytes;
 
+    /** Whether it changes one of the {@link PriorityTables}. */
+    final boolean priority;
+
     /** Whether its parts on disk were found to update a missing row. They are not read again to ask that. */
     boolean lackedInsert;
 
-    PendingVersion(ReceivedVersions received, VersionPart part, long since) {
+    PendingVersion(ReceivedVersions received, VersionPart part, boolean priority, long since) {
         this(
                 received.with(new Changes(List.of(part))),
                 part.actor(),
                 new VersionRange(part.version(), part.version()),
                 part,
+                priority,
                 since);
     }
 
     PendingVersion(ReceivedVersions received, ActorId actor, VersionRange empty, long since) {
-        this(received.with(new EmptyVersions(actor, List.of(empty))), actor, empty, null, since);
+        this(received.with(new EmptyVersions(actor, List.of(empty))), actor, empty, null, false, since);
     }
 
     private PendingVersion(
-            ReceivedVersions received, ActorId actor, VersionRange range, @Nullable VersionPart part, long since) {
+            ReceivedVersions received,
+            ActorId actor,
+            VersionRange range,
+            @Nullable VersionPart part,
+            boolean priority,
+            long since) {
         this.received = received;
         this.actor = actor;
         this.range = range;
         this.part = part;
+        this.priority = priority;
         this.since = since;
         long stored = part == null ? 0 : Math.min(part.fromSeq(), MAX_COUNTED_CHANGES) * CHANGE_BYTES;
         this.bytes = ApplyQueue.bytes(received.message()) + stored;
@@ -63,14 +72,6 @@ final class PendingVersion {
     /** Returns whether it is known to be as its author wrote it. */
     boolean isIntact() {
         return !received.fetched() || (part != null && part.intact());
-    }
-
-    boolean changesCatalogue() {
-        return part != null && changesCatalogue(part);
-    }
-
-    static boolean changesCatalogue(VersionPart part) {
-        return part.changes().stream().anyMatch(change -> ServiceCatalogue.contains(change.table()));
     }
 
     /** Returns what this version alone says about its rows. */

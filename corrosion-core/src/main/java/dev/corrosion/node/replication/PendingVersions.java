@@ -30,7 +30,7 @@ final class PendingVersions {
     private final Map<ActorId, NavigableMap<Long, PendingVersion>> byActor = new LinkedHashMap<>();
     private final Map<ActorId, RangeSet> versions = new TreeMap<>();
     private final Set<PendingVersion> arrived = new LinkedHashSet<>();
-    private final Set<PendingVersion> catalogue = new LinkedHashSet<>();
+    private final Set<PendingVersion> withPriority = new LinkedHashSet<>();
 
     /** One message of each sender. All that a peer has pushed, or has sent in one fetch, is admitted alike. */
     private final Map<Sender, ReceivedVersions> senders = new HashMap<>();
@@ -48,8 +48,8 @@ final class PendingVersions {
                 versions.getOrDefault(version.actor, RangeSet.EMPTY).plus(version.range.first(), version.range.last()));
         arrived.add(version);
         senders.computeIfAbsent(Sender.of(version), sender -> version.received.with(new Changes(List.of())));
-        if (version.changesCatalogue()) {
-            catalogue.add(version);
+        if (version.priority) {
+            withPriority.add(version);
         }
         bytes += version.bytes;
     }
@@ -59,7 +59,7 @@ final class PendingVersions {
         Map<ActorId, List<VersionRange>> ranges = new HashMap<>();
         for (PendingVersion version : gone) {
             if (arrived.remove(version)) {
-                catalogue.remove(version);
+                withPriority.remove(version);
                 bytes -= version.bytes;
                 byActor.computeIfPresent(version.actor, (actor, pending) -> {
                     pending.remove(version.range.first());
@@ -113,9 +113,9 @@ final class PendingVersions {
         return arrived;
     }
 
-    /** Returns those that change the service catalogue, in order of arrival. */
-    Set<PendingVersion> catalogue() {
-        return catalogue;
+    /** Returns those with priority, in order of arrival. */
+    Set<PendingVersion> withPriority() {
+        return withPriority;
     }
 
     boolean isEmpty() {

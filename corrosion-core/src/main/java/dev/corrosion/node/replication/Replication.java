@@ -39,6 +39,7 @@ public final class Replication {
 
     private final NodeContext context;
     private final Subscriptions subscriptions;
+    private final PriorityTables priority = new PriorityTables();
     private final Applier applier;
     private final ApplyQueue queue;
     private final Broadcaster broadcaster;
@@ -69,6 +70,7 @@ public final class Replication {
                 context.counters(),
                 new ApplierListener(),
                 admitted,
+                priority,
                 context.clock());
         applier.holdBack().update(context.database().<HoldBackStatus.Incomplete>read(connection -> {
             try (PreparedStatements statements = new PreparedStatements(connection)) {
@@ -79,12 +81,13 @@ public final class Replication {
                 context.database(),
                 applier,
                 context.loop(),
+                priority,
                 new UrgentChanges(context.ledger()::isAwaited, subscriptions::observes));
         this.broadcaster = new Broadcaster(
                 context, members, bandwidth.pushed(), queue, guard, admitted, horizons, peer -> antiEntropy()
                         .versionsMissing(peer));
         this.acknowledgements = new Acknowledgements(context, members, this::applyGathered);
-        this.writer = new LocalWriter(context, guard, new WriterListener(), this::applyGathered);
+        this.writer = new LocalWriter(context, guard, priority, new WriterListener(), this::applyGathered);
     }
 
     /** Must be called before the transport delivers the first message. */
@@ -134,9 +137,13 @@ public final class Replication {
         broadcaster.contentReplaced();
     }
 
-    /** Returns whether a local or pushed change of the service catalogue waits for the writer. Any thread. */
-    public boolean isCatalogueWaiting() {
-        return writer.isCatalogueWaiting() || queue.isCatalogueWaiting();
+    /** Returns whether a local or pushed change with priority waits for the writer. Any thread. */
+    public boolean isPriorityWaiting() {
+        return writer.isPriorityWaiting() || queue.isPriorityWaiting();
+    }
+
+    public PriorityTables priority() {
+        return priority;
     }
 
     public Applier applier() {
@@ -173,7 +180,7 @@ public final class Replication {
 
         @Override
         public void versionsSkipped(ActorId actor, ActorId peer) {
-            if (!queue.hasBacklog()) { // otherwise they are probably in it, overtaken by the service catalogue
+            if (!queue.hasBacklog()) { // otherwise they are probably in it, overtaken by versions with priority
                 antiEntropy().versionsSkipped(actor, peer);
             }
         }

@@ -40,6 +40,7 @@ class ApplierTest {
                     new NodeCounters(),
                     new OutdatedListener(alarms::incrementAndGet),
                     received -> true,
+                    new PriorityTables(),
                     Clock.systemUTC());
             List<ReceivedVersions> batch =
                     List.of(new ReceivedVersions(new ActorId(new UUID(0, 2)), new VersionHead(self, 7), null));

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
@@ -39,6 +40,7 @@ class ApplyQueueTest {
 
     private final VirtualEventLoop loop = new VirtualEventLoop();
     private final NodeCounters counters = new NodeCounters();
+    private final PriorityTables priority = new PriorityTables();
     private final Database database;
     private final ApplyQueue queue;
 
@@ -52,11 +54,18 @@ class ApplyQueueTest {
                 })
                 .join();
         Applier applier = new Applier(
-                replica, ledger, counters, new OutdatedListener(() -> {}), received -> true, Clock.systemUTC());
+                replica,
+                ledger,
+                counters,
+                new OutdatedListener(() -> {}),
+                received -> true,
+                priority,
+                Clock.systemUTC());
         queue = new ApplyQueue(
                 database,
                 applier,
                 loop,
+                priority,
                 received -> received.message() instanceof Changes || version(received) == URGENT);
     }
 
@@ -109,14 +118,14 @@ class ApplyQueueTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"499, 0", "500, 1"})
-    void catalogueOvertakesABacklogAfterHalfASecond(long waited, long outOfOrder) {
+    @CsvSource({"services, 499, 0", "services, 500, 1", "checks, 500, 0"})
+    void priorityOvertakesABacklogAfterHalfASecond(String table, long waited, long outOfOrder) {
+        priority.set(Set.of("services"));
         CompletableFuture<Boolean> free = new CompletableFuture<>();
         CompletableFuture<Boolean> blocker = database.writeInternal(connection -> free.join());
         LongStream.rangeClosed(1, 2500).mapToObj(this::submit).forEach(settled -> assertThat(settled)
                 .isNotDone());
-        Change change =
-                new Change("services", PackedKey.pack(List.of(1L)), Change.SENTINEL, null, 1, 2501, PEER, 1, 0, "0");
+        Change change = new Change(table, PackedKey.pack(List.of(1L)), Change.SENTINEL, null, 1, 2501, PEER, 1, 0, "0");
         Changes registration = new Changes(List.of(new VersionPart(PEER, 2501, 0, 0, true, List.of(change))));
         CompletableFuture<Void> last =
                 queue.submit(new ReceivedVersions(PEER, registration, null)).settled();

@@ -163,6 +163,7 @@ class HoldBackQueueTest implements HoldBackQueue.Target {
         queue.add(new PendingVersion(
                 new ReceivedVersions(PEER, new Changes(List.of(part)), horizon, task, true),
                 part,
+                false,
                 queue.advance(nanos)));
     }
 

@@ -24,8 +24,6 @@ import org.springframework.util.ReflectionUtils;
  */
 final class CorrosionRuntimeHints implements RuntimeHintsRegistrar {
 
-    private static final String PROVIDER = "dev.corrosion.spi.CorrosionProvider";
-
     private static final List<Class<?>> PROXY_INTERFACES = List.of(
             Connection.class,
             Statement.class,
@@ -39,7 +37,7 @@ final class CorrosionRuntimeHints implements RuntimeHintsRegistrar {
     public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
         hints.resources()
                 .registerPattern("corrosion/schema/*.sql")
-                .registerPattern("META-INF/services/" + PROVIDER)
+                .registerPattern("META-INF/services/dev.corrosion.*")
                 .registerPattern("dev/corrosion/feature/build.properties");
         for (Class<?> type : SessionCodec.records()) {
             hints.reflection()

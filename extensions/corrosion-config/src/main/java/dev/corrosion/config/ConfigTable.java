@@ -11,6 +11,7 @@ final class ConfigTable {
 
     /** Schema of the table. */
     static final CorrosionSchema SCHEMA = new CorrosionSchema("corrosion-config", """
+            -- corrosion:library config
             CREATE TABLE config (
                 -- @corrosion latest-write-wins
                 namespace TEXT NOT NULL DEFAULT 'default',

@@ -4,9 +4,9 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.ReadAccess;
-import dev.corrosion.sql.ServiceCatalogue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +35,8 @@ final class ClientSessions implements AutoCloseable {
     /** Threads that wait for the writer, so that reads and greetings do not. */
     private final Workers writers = new Workers(MAX_WAITING / 2);
 
-    /** Registrations do not wait behind other transactions. */
-    private final Workers catalogueWriters = new Workers(MAX_WAITING / 2);
+    /** Transactions with priority, such as registrations, do not wait behind others. */
+    private final Workers priorityWriters = new Workers(MAX_WAITING / 2);
 
     private final SessionOperations operations;
     private final Map<UUID, ClientSession> sessions = new ConcurrentHashMap<>();
@@ -48,7 +48,7 @@ final class ClientSessions implements AutoCloseable {
     }
 
     private Workers writersFor(List<Statement> statements) {
-        return ServiceCatalogue.isWrittenBy(statements) ? catalogueWriters : writers;
+        return WriteSubmitter.of(corrosion).hasPriority(statements) ? priorityWriters : writers;
     }
 
     ClientSession open(Caller caller, ClientSession.Output output) {
@@ -94,7 +94,7 @@ final class ClientSessions implements AutoCloseable {
     public void close() {
         closed = true;
         writers.close();
-        catalogueWriters.close();
+        priorityWriters.close();
         workers.close();
     }
 }

@@ -10,6 +10,16 @@ import org.jspecify.annotations.Nullable;
 /** A node that takes a transaction without a thread that waits for it. Internal, for the server of the HTTP API. */
 public interface WriteSubmitter {
 
+    /** Returns the node as a submitter; one that takes nothing if it can only write by blocking, or is null. */
+    static WriteSubmitter of(@Nullable Corrosion node) {
+        return node instanceof WriteSubmitter submitter ? submitter : statements -> null;
+    }
+
+    /** Returns whether the transaction would pass others that wait for the writer. Does not block or fail. */
+    default boolean hasPriority(List<Statement> statements) {
+        return false;
+    }
+
     /**
      * Submits a transaction. What {@link Corrosion#write(Statement...)} throws is thrown here or fails the future.
      *

@@ -172,7 +172,12 @@ public final class RestartableCorrosion implements Corrosion, WriteSubmitter, Sm
 
     @Override
     public @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
-        return current() instanceof WriteSubmitter submitter ? submitter.submit(statements) : null;
+        return WriteSubmitter.of(current()).submit(statements);
+    }
+
+    @Override
+    public boolean hasPriority(List<Statement> statements) {
+        return WriteSubmitter.of(node).hasPriority(statements);
     }
 
     @Override

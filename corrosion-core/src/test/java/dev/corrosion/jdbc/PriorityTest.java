@@ -10,28 +10,52 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Changes of the service catalogue get the writer before others. */
-class CatalogueFirstTest {
+/** Changes of tables that a library has declared with priority get the writer before others. */
+class PriorityTest {
 
-    private static final String SCHEMA = TestNode.SCHEMA + "CREATE TABLE services (id INTEGER PRIMARY KEY);";
+    private static final String SCHEMA = TestNode.SCHEMA + """
+
+            -- corrosion:priority services
+            CREATE TABLE services (id INTEGER PRIMARY KEY);
+            CREATE TABLE checks (id INTEGER PRIMARY KEY);
+            """;
     private static final DataSourceOptions ENDLESS = TestNode.PATIENT.withIdleTimeout(Duration.ofDays(1));
 
-    @Test
-    void passesWaitingTransactions(@TempDir Path directory) throws Exception {
+    @ParameterizedTest
+    @CsvSource({"services, 1", "checks, 2"})
+    void passesWaitingTransactionsOnlyWithPriority(String table, String before, @TempDir Path directory)
+            throws Exception {
         try (TestNode node = TestNode.withSchema(directory, SCHEMA);
                 Connection holder = node.begin(ENDLESS)) {
             TestNode.add(holder, "first");
             Thread bulk = waiting(node, "INSERT INTO todo (id) VALUES ('bulk')");
-            Thread registration = waiting(node, "INSERT INTO services SELECT count(*) FROM todo");
+            Thread registration = waiting(node, "INSERT INTO " + table + " SELECT count(*) FROM todo");
             holder.commit();
             bulk.join();
             registration.join();
-            assertThat(TestNode.query(holder, "SELECT id FROM services")).containsExactly("1");
+            assertThat(TestNode.query(holder, "SELECT id FROM " + table)).containsExactly(before);
+        }
+    }
+
+    @Test
+    void tableOfTheApplicationDoesNotEndAnIdleTransaction(@TempDir Path directory) throws SQLException {
+        DataSourceOptions options =
+                ENDLESS.withIdleTimeout(Duration.ofMillis(500)).withUrgentIdleTimeout(Duration.ofMillis(1));
+        try (TestNode node = TestNode.withSchema(directory, SCHEMA);
+                Connection holder = node.begin(options)) {
+            TestNode.add(holder, "idle");
+
+            CompletableFuture.runAsync(() -> node.corrosion.write(Statement.of("INSERT INTO checks VALUES (1)")))
+                    .join();
+
+            assertThatThrownBy(holder::commit).hasMessageContaining("DataSourceOptions.idleTimeout");
         }
     }
 
@@ -57,7 +81,7 @@ class CatalogueFirstTest {
                                         .isEmpty();
                             });
 
-            assertThatThrownBy(holder::commit).hasMessageContaining("service catalogue was waiting");
+            assertThatThrownBy(holder::commit).hasMessageContaining("a change with priority");
             assertThat(node.committed()).containsExactly("joined");
         }
     }

@@ -1,0 +1,37 @@
+package dev.corrosion.node.replication;
+
+import dev.corrosion.Statement;
+import dev.corrosion.protocol.VersionPart;
+import dev.corrosion.sql.SqlNames;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Recognizes changes of the tables that are declared with priority, which must not wait behind others. Thread-safe. */
+public final class PriorityTables {
+
+    private static final Pattern WRITE =
+            Pattern.compile("(?i)\\s*+(?:INSERT\\s++INTO|UPDATE|DELETE\\s++FROM)\\s++(\\w++)\\b");
+
+    private volatile Set<String> names = Set.of();
+
+    /** Replaces the names of the tables, in lower case. */
+    public void set(Set<String> tables) {
+        names = Set.copyOf(tables);
+    }
+
+    /** Returns whether all statements write to them, in the plainest forms. Not for access control. */
+    public boolean areWrittenBy(List<Statement> statements) {
+        return !names.isEmpty()
+                && statements.stream().allMatch(statement -> {
+                    Matcher write = WRITE.matcher(statement.sql());
+                    return write.lookingAt() && names.contains(SqlNames.lower(write.group(1)));
+                });
+    }
+
+    boolean areChangedBy(VersionPart part) {
+        return !names.isEmpty()
+                && part.changes().stream().anyMatch(change -> names.contains(SqlNames.lower(change.table())));
+    }
+}
