@@ -85,18 +85,11 @@ public final class ApplyQueue {
     private final AtomicBoolean ticking = new AtomicBoolean();
     private CompletableFuture<Void> lastWithPriority = NOTHING;
     private long waitingBytes;
-    private boolean busy;
 
-    /** Whether the last batch has overtaken. The next one does not, so that the backlog moves. */
-    private boolean overtaken;
+    /** Written under the lock. */
+    private volatile ApplyState state = ApplyState.IDLE;
 
-    /** Whether a queued message must not wait for others. */
-    private boolean hurried;
-
-    /** Whether queued messages wait for others. Written under the lock. */
-    private volatile boolean gathering;
-
-    /** Whether a timer will check whether they have waited long enough. */
+    /** Whether a timer will check whether gathered messages have waited long enough. */
     private boolean timed;
 
     /** Time of the event loop at which the last batch began. */
@@ -127,7 +120,7 @@ public final class ApplyQueue {
         boolean hurry = !(event instanceof ReceivedVersions received) || urgent.test(received) || isHolding();
         ReceivedVersions overtaking = withPriority(event);
         synchronized (this) {
-            hurried |= hurry;
+            state = hurry ? state.hurry() : state;
             long bytes = event instanceof ReceivedVersions received ? bytes(received.message()) : OTHER_MESSAGE_BYTES;
             waiting.add(new Item(event, bytes, settled));
             if (overtaking != null) {
@@ -162,7 +155,7 @@ public final class ApplyQueue {
      * @return completes when everything is applied that has been gathered
      */
     public CompletableFuture<Void> applyGathered() {
-        if (!gathering) {
+        if (state != ApplyState.GATHERING) {
             return NOTHING;
         }
         CompletableFuture<Void> last;
@@ -170,7 +163,7 @@ public final class ApplyQueue {
             if (waiting.isEmpty()) {
                 return NOTHING;
             }
-            hurried = true;
+            state = state.hurry();
             last = waiting.getLast().settled();
         }
         applyNext();
@@ -200,19 +193,19 @@ public final class ApplyQueue {
         List<Item> batch = new ArrayList<>();
         List<CompletableFuture<Void>> released = List.of();
         synchronized (this) {
-            if (busy || waiting.isEmpty() || isGathering()) {
+            if (state.isBusy() || waiting.isEmpty() || isGathering()) {
                 return;
             }
-            busy = true;
             begun = loop.now();
-            if (!overtaken && hasBacklog()) {
+            if (state != ApplyState.OVERTAKEN && hasBacklog()) {
                 takeOvertaking(batch);
             }
-            overtaken = !batch.isEmpty();
-            if (!overtaken) {
+            if (batch.isEmpty()) {
                 takeInOrder(batch);
+                state = state.apply(!waiting.isEmpty());
+            } else {
+                state = state.overtake();
             }
-            hurried &= !waiting.isEmpty();
             if (waitingBytes <= MAX_WAITING_BYTES / 2) {
                 released = List.copyOf(heldBack);
                 heldBack.clear();
@@ -251,12 +244,15 @@ public final class ApplyQueue {
     /** Decides whether the next batch has to wait. Guarded by this. */
     private boolean isGathering() {
         long left = begun + GATHERING.toNanos() - loop.now();
-        gathering = !hurried && waitingBytes < MAX_GATHERED_BYTES && left > 0;
-        if (gathering && !timed) {
+        if (!state.mayGather() || waitingBytes >= MAX_GATHERED_BYTES || left <= 0) {
+            return false;
+        }
+        state = state.gather();
+        if (!timed) {
             timed = true;
             loop.schedule(Duration.ofNanos(left), this::timeUp);
         }
-        return gathering;
+        return true;
     }
 
     private void timeUp() {
@@ -304,7 +300,7 @@ public final class ApplyQueue {
             loop.schedule(TICK, this::tick);
         }
         synchronized (this) {
-            busy = false;
+            state = state.endBatch();
             if (failure instanceof DatabaseClosedException) {
                 batch = new ArrayList<>(batch);
                 batch.addAll(waiting);
