@@ -89,25 +89,24 @@ final class QuicLink implements FrameSink {
     private final @Nullable InetSocketAddress dialled;
     private final InetSocketAddress remote;
     private final ExchangeStreams exchanges;
-    private final ScheduledFuture<?> greetingDeadline;
     private final SilenceDetector silence;
     private final long silenceCheckNanos;
     private final List<byte[]> earlyDatagrams = new ArrayList<>();
 
+    private LinkState state = LinkState.OPENING;
+
+    /** Closes the link if it is opening or retiring for too long. */
+    private ScheduledFuture<?> deadline;
+
     private @Nullable ScheduledFuture<?> silenceCheck;
-    private @Nullable ScheduledFuture<?> retirement;
     private @Nullable ScheduledFuture<?> lingering;
     private @Nullable PeerCertificate certificate;
     private @Nullable FrameWriter frames;
     private @Nullable FrameReader reader;
-    private @Nullable HelloFrame peerHello;
     private @Nullable Peer peer;
-    private boolean ready;
-    private boolean leaving;
-    private boolean retiring;
     private boolean peerEnded;
-    private boolean closing;
     private boolean refused;
+    private long peerInstance;
     private long readyAt;
     private int generation;
     private int attempts;
@@ -122,9 +121,7 @@ final class QuicLink implements FrameSink {
                 ? dialled
                 : (InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress(), "remote address");
         this.exchanges = new ExchangeStreams(node, channel, this::closeGracefully, this::lingerIfDone);
-        this.greetingDeadline = channel.eventLoop()
-                .schedule(
-                        this::onGreetingTimeout, node.options().connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        this.deadline = closeAfter(node.options().connectTimeout(), ErrorCode.TIMEOUT, "no greeting received in time");
         Duration silenceTimeout = node.options().connectTimeout().multipliedBy(SILENCE_PER_CONNECT_TIMEOUT);
         this.silence = new SilenceDetector(silenceTimeout);
         this.silenceCheckNanos = silenceTimeout.toNanos() / CHECKS_PER_SILENCE;
@@ -147,17 +144,18 @@ final class QuicLink implements FrameSink {
         return dialled == null && peer == null ? "the node connecting from " + address : "the node at " + address;
     }
 
+    /** Returns whether the link is ready, or has been. */
     boolean isReady() {
-        return ready;
+        return state.wasReady();
     }
 
     boolean awaitsGreeting() {
-        return certificate != null && !ready && isOpen();
+        return certificate != null && state == LinkState.OPENING && isOpen();
     }
 
     /** Returns whether new messages may be sent. */
     boolean isOpen() {
-        return !closing && !leaving && channel.isOpen();
+        return (state == LinkState.OPENING || state == LinkState.READY) && channel.isOpen();
     }
 
     /** Returns whether either side refused the link, so that a quick retry is pointless. */
@@ -171,7 +169,7 @@ final class QuicLink implements FrameSink {
     }
 
     long peerInstance() {
-        return Objects.requireNonNull(peerHello, "not ready").instance();
+        return peerInstance;
     }
 
     /** Returns the actor ID of the node that opened the link. */
@@ -260,7 +258,7 @@ final class QuicLink implements FrameSink {
     /** Accepts a stream opened by the peer, before it is read. */
     void onStream(QuicStreamChannel stream) {
         stream.config().setAutoRead(false);
-        if (!isOpen() && (!retiring || closing)) {
+        if (!isOpen() && state != LinkState.RETIRING) {
             ChannelOperations.logFailure("closing a stream", stream.close());
         } else if (stream.type() == QuicStreamType.BIDIRECTIONAL) {
             exchanges.accept(stream);
@@ -276,7 +274,7 @@ final class QuicLink implements FrameSink {
         try {
             HelloFrame hello = HelloFrame.decode(bytes);
             check(hello);
-            peerHello = hello;
+            peerInstance = hello.instance();
             peer = new Peer(hello.actorId(), hello.address(), peerCertificate().credentials(), hello.software());
         } catch (RefusedException e) {
             refuse(String.valueOf(e.getMessage()));
@@ -335,24 +333,24 @@ final class QuicLink implements FrameSink {
                 requireNotRevoked(peer.actorId());
             }
         } catch (RefusedException e) {
-            if (!closing) {
+            if (!state.isClosed()) {
                 refuse(String.valueOf(e.getMessage()));
             }
         }
     }
 
     private void readyIfGreeted() {
-        if (ready || peer == null || frames == null || !isOpen()) {
+        if (state != LinkState.OPENING || peer == null || frames == null || !isOpen()) {
             return;
         }
-        greetingDeadline.cancel(false);
-        if (peerInstance() == node.hello().instance()) {
+        deadline.cancel(false);
+        if (peerInstance == node.hello().instance()) {
             log.debug("{} is an address of this node", remote());
             refused = true;
             close(ErrorCode.NORMAL, "this is the same node");
             return;
         }
-        ready = true;
+        state = state.to(LinkState.READY);
         readyAt = node.nanoTime().getAsLong();
         node.seen().put(peer.actorId(), leaf());
         exchanges.setPeer(peer);
@@ -386,7 +384,7 @@ final class QuicLink implements FrameSink {
 
     private void checkSilence() {
         channel.collectStats().addListener((Future<QuicConnectionStats> collected) -> {
-            if (closing || !collected.isSuccess()) {
+            if (state.isClosed() || !collected.isSuccess()) {
                 return;
             }
             QuicConnectionStats stats = collected.getNow();
@@ -400,14 +398,14 @@ final class QuicLink implements FrameSink {
         });
     }
 
-    private void onGreetingTimeout() {
-        close(ErrorCode.TIMEOUT, "no greeting received in time");
+    private ScheduledFuture<?> closeAfter(Duration delay, ErrorCode code, String reason) {
+        return channel.eventLoop().schedule(() -> close(code, reason), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     void onDatagram(ByteBuf buffer) {
         byte[] payload = new byte[buffer.readableBytes()];
         buffer.readBytes(payload);
-        if (ready) {
+        if (state.wasReady()) {
             deliver(payload);
         } else if (earlyDatagrams.size() < MAX_EARLY_DATAGRAMS) {
             earlyDatagrams.add(payload);
@@ -433,10 +431,10 @@ final class QuicLink implements FrameSink {
     @Override
     public void onEnd() {
         peerEnded = true;
-        if (retiring || owner.isReplaced(this)) {
+        if (state == LinkState.RETIRING || owner.isReplaced(this)) {
             retire();
             lingerIfDone();
-        } else if (!closing && owner.awaitsGreeting() && endChecks++ < MAX_END_CHECKS) {
+        } else if (!state.isClosed() && owner.awaitsGreeting() && endChecks++ < MAX_END_CHECKS) {
             // The peer may have replaced this link by one whose greeting is still on its way.
             ScheduledFuture<?> unused = channel.eventLoop().schedule(this::onEnd, 20, TimeUnit.MILLISECONDS);
         } else {
@@ -446,7 +444,7 @@ final class QuicLink implements FrameSink {
 
     @Override
     public void onAborted(Throwable cause) {
-        if (closing) {
+        if (state.isClosed()) {
             return;
         }
         if (cause instanceof FrameTooLargeException) {
@@ -459,18 +457,16 @@ final class QuicLink implements FrameSink {
 
     /** Ends the frame stream. The peer closes the link after it has received all frames. */
     void closeGracefully() {
-        if (retiring) {
+        if (state == LinkState.READY && channel.isOpen()) {
+            endFrames(LinkState.LEAVING);
+        } else if (state != LinkState.LEAVING) {
             close(ErrorCode.NORMAL, "");
         }
-        if (leaving) {
-            return;
-        }
-        if (ready && frames != null && isOpen()) {
-            leaving = true;
-            frames.end();
-        } else {
-            close(ErrorCode.NORMAL, "");
-        }
+    }
+
+    private void endFrames(LinkState next) {
+        state = state.to(next);
+        Objects.requireNonNull(frames, "not ready").end();
     }
 
     /**
@@ -478,22 +474,15 @@ final class QuicLink implements FrameSink {
      * sent their queued frames and all exchanges have ended, so that nothing is lost.
      */
     void retire() {
-        if (leaving || closing || frames == null) {
-            return;
+        if (state == LinkState.READY) {
+            log.debug("Link to {} is replaced", remote());
+            deadline = closeAfter(RETIREMENT, ErrorCode.REPLACED, "this link was replaced");
+            endFrames(LinkState.RETIRING);
         }
-        log.debug("Link to {} is replaced", remote());
-        leaving = true;
-        retiring = true;
-        frames.end();
-        retirement = channel.eventLoop()
-                .schedule(
-                        () -> close(ErrorCode.REPLACED, "this link was replaced"),
-                        RETIREMENT.toMillis(),
-                        TimeUnit.MILLISECONDS);
     }
 
     private void lingerIfDone() {
-        if (!retiring || !peerEnded || lingering != null || closing || !exchanges.isIdle()) {
+        if (state != LinkState.RETIRING || !peerEnded || lingering != null || !exchanges.isIdle()) {
             return;
         }
         lingering = channel.eventLoop().schedule(this::closeIfDone, LINGER.toMillis(), TimeUnit.MILLISECONDS);
@@ -507,10 +496,10 @@ final class QuicLink implements FrameSink {
     }
 
     void close(ErrorCode code, String reason) {
-        if (closing) {
+        if (state.isClosed()) {
             return;
         }
-        closing = true;
+        state = state.close();
         log.debug("Closing the link to {}: {} {}", remote(), code, reason);
         byte[] text = reason.getBytes(StandardCharsets.UTF_8);
         ByteBuf buffer = Unpooled.copiedBuffer(text, 0, Math.min(text.length, MAX_REASON_BYTES));
@@ -574,13 +563,10 @@ final class QuicLink implements FrameSink {
     }
 
     private void onClosed() {
-        closing = true;
-        greetingDeadline.cancel(false);
+        state = state.close();
+        deadline.cancel(false);
         if (silenceCheck != null) {
             silenceCheck.cancel(false);
-        }
-        if (retirement != null) {
-            retirement.cancel(false);
         }
         exchanges.close(new IOException("the link to " + remote() + " was closed"));
         owner.onClosed(this);
