@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -51,6 +52,11 @@ public interface ApiRequest {
      * tokens decide, which is the default.
      */
     default @Nullable Set<AccessToken.Scope> granted() {
+        return null;
+    }
+
+    /** Returns the event loop that serves the request and can write its response; null if there is none. */
+    default @Nullable Executor eventLoop() {
         return null;
     }
 

@@ -63,7 +63,8 @@ final class Transactions implements Endpoint {
     private Mono<ApiResponse> write(ApiRequest request, List<Statement> statements, int bytes) {
         return Mono.defer(() -> {
             long start = System.nanoTime();
-            if (bytes <= MAX_DIRECT_BYTES && request instanceof Executor loop) {
+            Executor loop = request.eventLoop();
+            if (loop != null && bytes <= MAX_DIRECT_BYTES && direct.tryAcquire()) {
                 CompletableFuture<WriteResult> written = submit(statements);
                 if (written != null) {
                     return resultOn(loop, written).map(result -> response(result, start));
@@ -73,14 +74,11 @@ final class Transactions implements Endpoint {
         });
     }
 
-    /** Returns null if the transaction has to be written by a worker. */
+    /** Returns null if the transaction has to be written by a worker. Releases the caller's permit of {@link #direct}. */
     private @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
-        if (!(corrosion instanceof WriteSubmitter submitter) || !direct.tryAcquire()) {
-            return null;
-        }
         CompletableFuture<WriteResult> written = null;
         try {
-            written = submitter.submit(statements);
+            written = WriteSubmitter.of(corrosion).submit(statements);
         } finally {
             if (written == null) {
                 direct.release();

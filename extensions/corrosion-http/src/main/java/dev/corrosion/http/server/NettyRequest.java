@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** Adapts a request of Netty. As an executor, it runs tasks on the event loop of its connection. */
+/** Adapts a request of Netty. */
 record NettyRequest(
         HttpRequest request,
         String path,
@@ -18,7 +18,7 @@ record NettyRequest(
         Map<String, List<String>> parameters,
         RequestBody content,
         boolean isTrusted)
-        implements ApiRequest, Executor {
+        implements ApiRequest {
 
     /** Returns null if the path of the request is malformed. */
     static @Nullable NettyRequest parse(HttpRequest request, RequestBody body, HttpServerOptions options) {
@@ -48,7 +48,7 @@ record NettyRequest(
     }
 
     @Override
-    public void execute(Runnable task) {
-        content.eventLoop().execute(task);
+    public Executor eventLoop() {
+        return content.eventLoop();
     }
 }
