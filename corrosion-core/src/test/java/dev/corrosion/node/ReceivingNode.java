@@ -11,6 +11,7 @@ import dev.corrosion.node.replication.Applier;
 import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.ApplyQueue;
 import dev.corrosion.node.replication.OutdatedListener;
+import dev.corrosion.node.replication.PriorityTables;
 import dev.corrosion.node.replication.ReceivedVersions;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.VirtualEventLoop;
@@ -40,8 +41,9 @@ public final class ReceivingNode {
                 new NodeCounters(),
                 new OutdatedListener(() -> olderCopy = true),
                 received -> true,
+                new PriorityTables(),
                 Clock.systemUTC());
-        this.queue = new ApplyQueue(database, applier, new VirtualEventLoop(), received -> true);
+        this.queue = new ApplyQueue(database, applier, new VirtualEventLoop(), new PriorityTables(), received -> true);
     }
 
     /** Creates the node for a database that has just been opened. */
