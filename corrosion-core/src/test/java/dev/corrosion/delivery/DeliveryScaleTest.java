@@ -7,6 +7,8 @@ import com.sun.management.OperatingSystemMXBean;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Tier;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Measures many instances of a listener, and large results. Prints the figures. */
 class DeliveryScaleTest {
 
-    private static final int INSTANCES = 100;
+    private static final int INSTANCES = Tier.choose(25, 100);
     private static final int ORDERS = 3000;
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -57,8 +59,8 @@ class DeliveryScaleTest {
         return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime();
     }
 
+    @LongerAtNight
     @Test
-    @Tag("long")
     void instancesJoinOneAfterTheOtherAndAllAtOnce() {
         AtomicLong calls = new AtomicLong();
         DeliveryHandler handler = order -> CompletableFuture.completedFuture(calls.incrementAndGet());

@@ -28,7 +28,7 @@ final class ShippingProcess {
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
-                        "-Xshare:auto",
+                        "-XX:+UseSerialGC",
                         "-Xmx200m",
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
+import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,10 +76,10 @@ class ShippingProcessesTest {
     }
 
     /** How many orders are repeated depends on the moment of the kill. {@code SharedWorkTest} bounds it in virtual time. */
-    @Tag("long")
+    @LongerAtNight
     @Test
     void killedProcessesLoseNothing() throws Exception {
-        shipWhileKilling(4, 5);
+        shipWhileKilling(Tier.choose(2, 4), Tier.choose(1, 5));
     }
 
     @Tag("benchmark")
@@ -98,14 +100,16 @@ class ShippingProcessesTest {
         awaitAll();
     }
 
-    @Tag("long")
+    @LongerAtNight
     @Test
     void rollingRestartRepeatsNothing() throws Exception {
-        for (int i = 0; i < PROCESSES; i++) {
-            write(500, Duration.ofSeconds(3));
+        int orders = Tier.choose(150, 500);
+        Duration time = Duration.ofMillis(6L * orders);
+        for (int i = 0; i < Tier.choose(2, PROCESSES); i++) {
+            write(orders, time);
             processes.get(i).stop();
             processes.set(i, start(i));
-            write(500, Duration.ofSeconds(3));
+            write(orders, time);
         }
         awaitAll();
 

@@ -233,6 +233,7 @@ class TransactionTest {
         assertThat(node.committed()).containsExactly("first", "second");
     }
 
+    @Tag("long")
     @Test
     void timedOutTransactionsLeaveTheQueue() throws Exception {
         int triers = 32;
@@ -365,6 +366,7 @@ class TransactionTest {
         assertThatThrownBy(() -> node.connect()).hasMessageContaining("the node is closed");
     }
 
+    @Tag("long")
     @Test
     void limitsOpenResultsAndClosesIdleOnes() throws SQLException {
         List<ResultSet> results = new ArrayList<>();

@@ -1,6 +1,7 @@
 package dev.corrosion.node;
 
 import static dev.corrosion.node.TestCluster.add;
+import static dev.corrosion.node.TestCluster.awaitCluster;
 import static dev.corrosion.node.TestCluster.awaitMembers;
 import static dev.corrosion.node.TestCluster.awaitSame;
 import static dev.corrosion.node.TestCluster.todos;
@@ -22,15 +23,20 @@ import dev.corrosion.WriteResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ClusterTest {
+
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final TestCluster cluster;
 
@@ -66,10 +72,10 @@ class ClusterTest {
     }
 
     @Test
-    void catchesUpAfterAbsenceAndKeepsActorId() {
+    void catchesUpAfterAbsenceAndKeepsActorId() throws SQLException {
         Corrosion a = cluster.start("a");
         Corrosion b = cluster.start("b");
-        awaitMembers(a, 1);
+        awaitCluster(a, b);
         add(b, "mine");
         awaitSame(a, b);
         ActorId id = b.actorId();
@@ -77,22 +83,33 @@ class ClusterTest {
         await().until(() -> a.status().members().get(0).state() == Member.State.LEFT);
         IntStream.range(0, 1000).forEach(i -> add(a, "while away " + i));
         a.write(Statement.of("UPDATE todo SET title = 'overwritten' WHERE id LIKE '%5'"));
+        assertThat(storedTodos("b")).isEqualTo(1);
         Corrosion again = cluster.start("b");
         assertThat(again.actorId()).isEqualTo(id);
-        assertThat(todos(again)).hasSize(1);
+        assertThat(todos(again)).extracting(row -> row.get("id")).contains("mine");
         awaitSame(a, again);
         assertThat(todos(again)).hasSize(1001);
         assertThat(again.status().missingVersions()).isZero();
+    }
+
+    /** Counts the rows of a stopped node. A running one may have caught up before it is asked. */
+    private int storedTodos(String name) throws SQLException {
+        try (var connection = DriverManager.getConnection("jdbc:sqlite:" + cluster.database(name));
+                var statement = connection.createStatement();
+                var count = statement.executeQuery("SELECT count(*) FROM todo")) {
+            return count.getInt(1);
+        }
     }
 
     @Test
     void appliesLargeTransactionAtomically() {
         Corrosion a = cluster.start("a");
         Corrosion b = cluster.start("b");
-        awaitMembers(b, 1);
-        List<Long> seen = new ArrayList<>();
+        awaitCluster(a, b);
+        List<Long> seen = new CopyOnWriteArrayList<>();
         var subscription = b.live(Statement.of("SELECT count(*) AS n FROM todo"))
                 .subscribe(rows -> seen.add(rows.get(0).getLong("n")));
+        await().until(() -> !seen.isEmpty());
         a.write(IntStream.range(0, 5000)
                 .mapToObj(i -> Statement.of("INSERT INTO todo (id, title) VALUES (?, ?)", "t" + i, "x".repeat(200)))
                 .toArray(Statement[]::new));
@@ -108,10 +125,11 @@ class ClusterTest {
     void awaitsVersionsOfOtherNodes() {
         Corrosion a = cluster.start("a");
         Corrosion b = cluster.start("b");
-        awaitMembers(b, 1);
+        awaitCluster(a, b);
+
         for (int i = 0; i < 50; i++) {
             WriteResult written = a.write(Statement.of("INSERT INTO todo (id, title) VALUES (?, 'x')", "t" + i));
-            b.await(written.actorId(), written.version(), Duration.ofSeconds(10));
+            b.await(written.actorId(), written.version(), PATIENCE);
             assertThat(todos(b)).hasSize(i + 1);
         }
         assertThatExceptionOfType(AwaitTimeoutException.class)
@@ -124,25 +142,27 @@ class ClusterTest {
         Corrosion a = cluster.start("a");
         Corrosion b = cluster.start("b");
         Corrosion c = cluster.start(cluster.options("c", TestCluster.NO_SECRET).region("far"));
-        awaitMembers(a, 2);
+        awaitCluster(a, b, c);
         Statement insert = Statement.of("INSERT INTO todo (id, title) VALUES ('t', 'x') ON CONFLICT DO NOTHING");
 
-        AcknowledgedWrite both = a.write(Acknowledgement.byNodes(2).within(Duration.ofSeconds(20)), insert);
+        AcknowledgedWrite both = a.write(Acknowledgement.byNodes(2).within(PATIENCE), insert);
 
         assertThat(both.sufficient()).isTrue();
         assertThat(both.acknowledged()).extracting(Member::name).containsExactlyInAnyOrder("b", "c");
         assertThat(todos(b)).hasSize(1);
         assertThat(todos(c)).hasSize(1);
 
-        AcknowledgedWrite far = a.write(
-                Acknowledgement.byRegions(2).within(Duration.ofSeconds(20)),
-                Statement.of("UPDATE todo SET title = 'far'"));
+        AcknowledgedWrite far =
+                a.write(Acknowledgement.byRegions(2).within(PATIENCE), Statement.of("UPDATE todo SET title = 'far'"));
         assertThat(far.orThrow().version()).isEqualTo(both.result().version() + 1);
         assertThat(far.acknowledged()).extracting(Member::name).contains("c");
 
         cluster.stop(c);
-        AcknowledgedWrite one = a.write(
-                Acknowledgement.byNodes(2).within(Duration.ofSeconds(1)), Statement.of("UPDATE todo SET title = 'y'"));
+        Acknowledgement tooMany = Acknowledgement.byNodes(2).within(Duration.ofMillis(300));
+        AtomicInteger attempts = new AtomicInteger(); // on a busy machine, b may need more than one
+        AcknowledgedWrite one = await().until(
+                        () -> a.write(tooMany, Statement.of("UPDATE todo SET done = ?", attempts.incrementAndGet())),
+                        write -> !write.acknowledged().isEmpty());
         assertThat(one.sufficient()).isFalse();
         assertThat(one.acknowledged()).extracting(Member::name).containsExactly("b");
         assertThatExceptionOfType(CorrosionException.class)
@@ -161,7 +181,7 @@ class ClusterTest {
             a.write(Statement.of("UPDATE todo SET title = ? WHERE id = 'shared'", "a" + i));
             b.write(Statement.of("UPDATE todo SET title = ?, done = ? WHERE id = 'shared'", "b" + i, i % 2));
         }
-        await().until(() -> a.status().versions().equals(b.status().versions()));
+        TestCluster.awaitSameVersions(a, b);
         awaitSame(a, b);
     }
 

@@ -2,7 +2,6 @@ package dev.corrosion.node;
 
 import static dev.corrosion.node.TestCluster.NO_SECRET;
 import static dev.corrosion.node.TestCluster.add;
-import static dev.corrosion.node.TestCluster.awaitMembers;
 import static dev.corrosion.node.TestCluster.awaitSame;
 import static dev.corrosion.node.TestCluster.todos;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -77,7 +76,7 @@ class FloodTest {
     void start() {
         node = cluster.start(cluster.options("node", NO_SECRET), SnapshotPolicy.NEVER, host);
         peer = cluster.start("peer");
-        awaitMembers(node, 1);
+        TestCluster.awaitCluster(node, peer);
         requirePeerIsReplicated();
         usedBytesBefore = usedBytes();
     }
@@ -186,7 +185,8 @@ class FloodTest {
         VerifyRanges question = new VerifyRanges(
                 Horizon.NONE.fingerprint(), List.of(new VerifyRanges.Range(scope, KeyRange.ALL, 0, Fingerprint.NONE)));
 
-        for (int i = 1; i <= 20; i++) {
+        // How many questions wait at once depends on the speed of the machine.
+        for (int i = 1; i <= 500 && (i <= 5 || counter(TURNED_AWAY) <= 10 * VerifyServer.MAX_QUESTIONS); i++) {
             flooder.ask(node, question, REQUESTS_PER_LINK, true);
             requirePeerIsReplicated();
             int asked = i * REQUESTS_PER_LINK;

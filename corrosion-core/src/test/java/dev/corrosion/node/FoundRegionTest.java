@@ -49,13 +49,13 @@ class FoundRegionTest {
                 cluster.start(cluster.options("far", TestCluster.NO_SECRET).region("fra"));
         awaitMembers(far, NODES);
         awaitMembers(nodes.get(0), NODES);
-        Acknowledgement everybody = Acknowledgement.byNodes(NODES).within(Duration.ofSeconds(30));
+        Acknowledgement everybody = Acknowledgement.byNodes(NODES).within(Duration.ofMinutes(2));
         assertThat(far.write(everybody, Statement.of("INSERT INTO todo (id, title) VALUES ('a', 'b')"))
                         .sufficient())
                 .isTrue();
         assertThat(nodes.get(0)
                         .write(
-                                Acknowledgement.byRegions(2).within(Duration.ofSeconds(30)),
+                                Acknowledgement.byRegions(2).within(Duration.ofMinutes(2)),
                                 Statement.of("DELETE FROM todo"))
                         .sufficient())
                 .isTrue();

@@ -1,5 +1,7 @@
 package dev.corrosion.node;
 
+import static dev.corrosion.node.TestCluster.awaitCluster;
+import static dev.corrosion.node.TestCluster.awaitMembers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,8 +118,12 @@ class KeptTablesTest {
     void destructiveMigrationLeavesTablesOfOthers(boolean bySnapshot) {
         Corrosion shop = start("shop1", ORDERS + AROUND_ORDERS);
         order(shop, 2000);
-        cluster.stop(join("mail", RELEASE_2, true));
+        Corrosion mail = join("mail", RELEASE_2, true);
+        awaitCluster(shop, mail);
         cluster.stop(shop);
+        // Otherwise it would remember the shop as running, and the next node would wait until that is declared down.
+        awaitMembers(mail, 0);
+        cluster.stop(mail);
 
         CorrosionOptions.Builder next = options("mail", RELEASE_1).allowDestructiveSchema(true);
         String plan = Corrosion.plan(next.build()).toString();
@@ -174,6 +181,7 @@ class KeptTablesTest {
         assertThat(rows(older, "SELECT * FROM t")).isEqualTo("[x, a, b]");
     }
 
+    @Tag("long")
     @Test
     void keeperNeedsTheSpaceOfTheOwner() {
         int orders = 5000;
@@ -187,8 +195,8 @@ class KeptTablesTest {
 
         write(shop, "DELETE FROM orders WHERE amount > 10");
 
-        await().atMost(Duration.ofMinutes(1)).until(() -> Stream.of(shop, keeper)
-                .allMatch(node -> count(node, "corrosion.tombstones.collected") == orders - 10));
+        await().until(() ->
+                Stream.of(shop, keeper).allMatch(node -> count(node, "corrosion.tombstones.collected") == orders - 10));
         assertThat(pages(keeper)).isLessThan(pages(shop) * 12 / 10);
     }
 
@@ -218,7 +226,6 @@ class KeptTablesTest {
         return Stream.of(true, false)
                 .flatMap(bySnapshot -> Stream.of(
                         arguments("orders (id TEXT PRIMARY KEY, total INT)", "total", bySnapshot),
-                        arguments("orders (id INTEGER PRIMARY KEY, item TEXT)", "id INTEGER", bySnapshot),
                         arguments(
                                 "orders (id TEXT, item TEXT, PRIMARY KEY (id, item))",
                                 "id TEXT, item TEXT",
@@ -227,6 +234,13 @@ class KeptTablesTest {
                         arguments("Orders (id TEXT PRIMARY KEY, item TEXT)", "Orders", bySnapshot)));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void reportsConflictOfKeysAndReplicatesTheRest(boolean bySnapshot) {
+        reportsConflictAndReplicatesTheRest("orders (id INTEGER PRIMARY KEY, item TEXT)", "id INTEGER", bySnapshot);
+    }
+
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("conflicts")
     void reportsConflictAndReplicatesTheRest(String table, String difference, boolean bySnapshot) {

@@ -158,8 +158,7 @@ class LiveQueryTest {
         for (int step = 0; step < 60; step++) {
             (random.nextBoolean() ? node : other).write(randomWrite(random), randomWrite(random));
         }
-        Awaitility.await()
-                .until(() -> node.status().versions().equals(other.status().versions()));
+        TestCluster.awaitSameVersions(node, other);
         Awaitility.await().untilAsserted(() -> assertThat(new ArrayList<>(replica.values()))
                 .containsExactlyInAnyOrderElementsOf(node.query(Statement.of(sql))));
         assertThat(errors).isEmpty();

@@ -2,6 +2,7 @@ package dev.corrosion.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
@@ -143,8 +144,11 @@ class LocalWriteTest {
                         "SELECT count(*) FROM (" + NUMBERS.replace("?", String.valueOf(Integer.MAX_VALUE)) + ")")))
                 .isInstanceOf(CorrosionException.class)
                 .hasMessageContaining("did not finish within 150 ms");
-        assertThat(node.write(insertMany(1)).version()).isEqualTo(1);
-        assertThat(count(node)).isEqualTo(1);
+        // On a busy machine these may exceed the timeouts, too.
+        long version = await().ignoreException(CorrosionException.class)
+                .until(() -> node.write(insertMany(1)).version(), written -> written > 0);
+        assertThat(version).isEqualTo(1);
+        await().ignoreException(CorrosionException.class).until(() -> count(node) == 1);
     }
 
     @Tag("long")

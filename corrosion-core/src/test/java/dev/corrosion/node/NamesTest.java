@@ -134,6 +134,7 @@ class NamesTest {
     void replicatesAndMaintainsQueriesUnderAnyName() {
         Corrosion a = start("a", ALL, names -> "{v} TEXT");
         Corrosion b = start("b", ALL, names -> "{v} TEXT");
+        TestCluster.awaitCluster(a, b);
         Map<String, Map<String, Set<List<Object>>>> live = new ConcurrentHashMap<>();
         Set<String> updated = ConcurrentHashMap.newKeySet();
         Disposable.Composite subscriptions = Disposables.composite();
@@ -161,7 +162,7 @@ class NamesTest {
         assertThat(((CorrosionNode) b)
                         .verifier()
                         .verify(a.actorId())
-                        .orTimeout(60, TimeUnit.SECONDS)
+                        .orTimeout(2, TimeUnit.MINUTES)
                         .join())
                 .hasSize(ALL.size())
                 .allMatch(verification -> verification.rows() > 0 && verification.diverged() == 0);

@@ -67,7 +67,7 @@ class OperationsTest {
         Queue<Timing> observed = new ConcurrentLinkedQueue<>();
         b.operations().observe((what, nanos) -> observed.add(what));
         TestCluster.awaitSame(a, b);
-        await().until(() -> activity(b).sync().synced());
+        TestCluster.awaitCluster(a, b);
         Disposable subscription =
                 b.subscribe(Statement.of("SELECT id FROM todo")).subscribe();
         await().until(() -> observed.contains(Timing.SUBSCRIPTION_EVALUATION));
@@ -184,14 +184,18 @@ class OperationsTest {
         Corrosion a = cluster.start("a");
         TestCluster.add(a, "x");
         Corrosion b = cluster.start("b");
-        TestCluster.awaitMembers(b, 1);
+        TestCluster.awaitCluster(a, b);
         TestCluster.awaitSame(a, b);
         ConcurrentSkipListSet<String> verified = new ConcurrentSkipListSet<>();
 
         assertThat(b.operations().rejoin().started()).isTrue();
         assertThat(b.operations().verify(Optional.of(a.actorId())).started()).isTrue();
-        assertThat(b.operations().verify(Optional.empty()))
-                .isEqualTo(new Operations.Started(false, "a verification is running already"));
+        await().untilAsserted(
+                        () -> { // a verification may end before the next one is asked for
+                            b.operations().verify(Optional.empty());
+                            assertThat(b.operations().verify(Optional.empty()))
+                                    .isEqualTo(new Operations.Started(false, "a verification is running already"));
+                        });
         await().untilAsserted(() -> {
             b.status().verifications().forEach(verification -> verified.add(verification.table()));
             assertThat(verified).contains("todo");

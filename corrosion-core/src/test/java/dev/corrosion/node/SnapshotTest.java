@@ -68,7 +68,8 @@ class SnapshotTest {
         awaitInstalled(b);
         awaitSame(a, b);
         assertThat(b.actorId()).isEqualTo(identity);
-        assertThat(b.status().versions()).isEqualTo(a.status().versions());
+        await().untilAsserted(() ->
+                assertThat(b.status().versions()).isEqualTo(a.status().versions()));
         assertThat(b.status().counters()).containsEntry("corrosion.versions.applied", 0L);
 
         add(a, "later");

@@ -204,8 +204,7 @@ class SubscriptionTest {
     @Test
     void includesAwaitedWritesInSnapshot() {
         WriteResult written = addMany(node, 1, "mine");
-        SubscriptionOptions after =
-                SubscriptionOptions.DEFAULT.after(written.actorId(), written.version(), Duration.ofSeconds(5));
+        SubscriptionOptions after = SubscriptionOptions.DEFAULT.after(written.actorId(), written.version(), SOON);
         StepVerifier.create(node.subscribe(TITLES, after))
                 .expectNextCount(1)
                 .assertNext(event -> assertThat(event).isInstanceOf(RowSnapshot.class))

@@ -5,17 +5,20 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
+import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Real nodes in one process, with files and QUIC on free loopback ports. */
+/** Real nodes in one process, with files and QUIC on free loopback ports, by default on a {@link TestHost}. */
 final class TestCluster implements AutoCloseable {
 
     static final String SECRET = "a secret that is only used in tests";
@@ -39,9 +42,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     Corrosion start(String name, @Nullable String secret) {
-        Corrosion node = Corrosion.open(options(name, secret).build());
-        nodes.add(node);
-        return node;
+        return start(options(name, secret));
     }
 
     CorrosionOptions.Builder options(String name, @Nullable String secret) {
@@ -60,13 +61,11 @@ final class TestCluster implements AutoCloseable {
     }
 
     Corrosion start(CorrosionOptions.Builder options) {
-        Corrosion node = Corrosion.open(options.build());
-        nodes.add(node);
-        return node;
+        return start(options, SnapshotPolicy.DEFAULT);
     }
 
     Corrosion start(CorrosionOptions.Builder options, SnapshotPolicy policy) {
-        return start(options, policy, new ProcessHost());
+        return start(options, policy, new TestHost(Clock.systemUTC()));
     }
 
     Corrosion start(CorrosionOptions.Builder options, SnapshotPolicy policy, Host host) {
@@ -93,6 +92,32 @@ final class TestCluster implements AutoCloseable {
                         .filter(member -> member.state() == Member.State.ALIVE)
                         .count()
                 == alive);
+    }
+
+    /** Waits until each of these nodes sees the others and has compared its versions with them. */
+    static void awaitCluster(Corrosion... all) {
+        for (Corrosion node : all) {
+            awaitMembers(node, all.length - 1);
+            await().until(() -> node.status().activity().sync().synced());
+        }
+    }
+
+    /** Waits until both nodes hold the same versions, among them their own, which a status lists only after the flush. */
+    static void awaitSameVersions(Corrosion a, Corrosion b) {
+        for (Corrosion node : List.of(a, b)) {
+            long written = node.query(Statement.of(
+                            "SELECT coalesce(max(db_version), 0) AS n FROM corrosion_changes WHERE site_id = ?",
+                            HexFormat.of().formatHex(node.actorId().bytes())))
+                    .get(0)
+                    .getLong("n");
+            await().until(() -> head(node) >= written);
+        }
+        await().until(() -> a.status().versions().equals(b.status().versions()));
+    }
+
+    private static long head(Corrosion node) {
+        NodeStatus.Versions own = node.status().versions().get(node.actorId());
+        return own == null ? 0 : own.head();
     }
 
     static List<Row> todos(Corrosion node) {

@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.Host;
+import dev.corrosion.node.runtime.HurriedLoop;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.Database;
 import dev.corrosion.transport.Transport;
@@ -13,14 +14,20 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import reactor.core.scheduler.Scheduler;
 
-/** Host of one node in this process, with its own clock and an event loop that can be blocked. */
+/** Host of one node in this process, with its own clock, short pauses and an event loop that can be blocked. */
 final class TestHost implements Host {
+
+    /** Periodic looks at certificates, revocations and a full disk, for which tests would wait seconds. */
+    private static final Set<String> LOOKS = Set.of("security", "disk");
+
+    private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
 
     private final ProcessHost process = new ProcessHost();
     private final Clock clock;
@@ -51,7 +58,7 @@ final class TestHost implements Host {
 
     @Override
     public EventLoop newLoop() {
-        EventLoop made = process.newLoop();
+        EventLoop made = new HurriedLoop(process.newLoop());
         loop.set(made);
         return made;
     }
@@ -73,7 +80,7 @@ final class TestHost implements Host {
 
     @Override
     public Runnable every(String name, Duration interval, Runnable task) {
-        return process.every(name, interval, task);
+        return process.every(name, LOOKS.contains(name) ? LOOK_INTERVAL : interval, task);
     }
 
     @Override

@@ -46,6 +46,7 @@ class TombstoneCollectionTest {
         return node.status().counters().getOrDefault("corrosion.tombstones.collected", 0L);
     }
 
+    @Tag("long")
     @Test
     void collectsTombstonesAndRejectsNodeAfterLongAbsence() {
         Corrosion a = start("a");

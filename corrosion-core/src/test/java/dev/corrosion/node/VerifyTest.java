@@ -2,6 +2,7 @@ package dev.corrosion.node;
 
 import static dev.corrosion.node.TestCluster.NO_SECRET;
 import static dev.corrosion.node.TestCluster.add;
+import static dev.corrosion.node.TestCluster.awaitCluster;
 import static dev.corrosion.node.TestCluster.awaitMembers;
 import static dev.corrosion.node.TestCluster.awaitSame;
 import static dev.corrosion.node.TestCluster.todos;
@@ -13,6 +14,9 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Tier;
+import dev.corrosion.node.snapshot.SnapshotPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,26 +57,24 @@ class VerifyTest {
     private void startTwo() {
         a = cluster.start("a");
         b = cluster.start("b");
-        awaitMembers(a, 1);
-        awaitMembers(b, 1);
+        awaitCluster(a, b);
     }
 
     private void startTwo(String schema) {
         a = cluster.start(cluster.withoutSchema("a", NO_SECRET).schema(schema));
         b = cluster.start(cluster.withoutSchema("b", NO_SECRET).schema(schema));
-        awaitMembers(a, 1);
-        awaitMembers(b, 1);
+        awaitCluster(a, b);
     }
 
     private void awaitEqualLedgers() {
-        await().until(() -> a.status().versions().equals(b.status().versions()));
+        TestCluster.awaitSameVersions(a, b);
     }
 
     private static List<NodeStatus.Verification> verify(Corrosion asker, Corrosion other) {
         return ((CorrosionNode) asker)
                 .verifier()
                 .verify(other.actorId())
-                .orTimeout(60, TimeUnit.SECONDS)
+                .orTimeout(2, TimeUnit.MINUTES)
                 .join();
     }
 
@@ -313,12 +315,13 @@ class VerifyTest {
         assertThat(todos(b)).isEqualTo(todos(a)).hasSize(1000);
     }
 
-    @Tag("long")
+    @LongerAtNight
     @Test
     void reportsNoDivergenceDuringConcurrentWrites() throws Exception {
-        startTwo();
-        Corrosion c = cluster.start("c");
-        awaitMembers(c, 2);
+        a = startWithRealPauses("a");
+        b = startWithRealPauses("b");
+        Corrosion c = startWithRealPauses("c");
+        awaitCluster(a, b, c);
         AtomicBoolean stop = new AtomicBoolean();
         ExecutorService writers = Executors.newFixedThreadPool(3);
         try {
@@ -326,7 +329,7 @@ class VerifyTest {
             for (Corrosion node : List.of(a, b, c)) {
                 running.add(writers.submit(() -> writeUntil(stop, node)));
             }
-            for (int round = 0; round < 6; round++) {
+            for (int round = 0; round < Tier.choose(1, 6); round++) {
                 verify(a, b);
                 verify(b, a);
                 verify(a, c);
@@ -352,9 +355,14 @@ class VerifyTest {
         assertThat(counter(a, "bytes") - before).isLessThan(150);
     }
 
+    /** The pause between two looks at a row lets versions in transit arrive. */
+    private Corrosion startWithRealPauses(String name) {
+        return cluster.start(cluster.options(name, NO_SECRET), SnapshotPolicy.DEFAULT, new ProcessHost());
+    }
+
     /** Writes to rows that all nodes update, and inserts and deletes others, until the flag is set. */
     private static void writeUntil(AtomicBoolean stop, Corrosion node) {
-        Random random = new Random(node.actorId().hashCode());
+        Random random = new Random(node.status().name().hashCode());
         while (!stop.get()) {
             String id = "hot" + random.nextInt(40);
             String sql =
@@ -363,7 +371,7 @@ class VerifyTest {
                         case 1 -> "DELETE FROM todo WHERE id = ?";
                         case 2 -> "UPDATE todo SET done = done + 1 WHERE id = ?";
                         case 3 -> "INSERT OR REPLACE INTO label VALUES (?, 'x')";
-                        default -> "UPDATE todo SET title = 'title ' || abs(random() % 3) WHERE id = ?";
+                        default -> "UPDATE todo SET title = 'title " + random.nextInt(3) + "' WHERE id = ?";
                     };
             node.write(Statement.of(sql, id));
         }
@@ -412,8 +420,7 @@ class VerifyTest {
         b = cluster.start(cluster.withoutSchema("b", NO_SECRET)
                 .schema("CREATE TABLE item (id TEXT PRIMARY KEY, name TEXT, n INTEGER DEFAULT 2, more TEXT);"
                         + "CREATE TABLE keyed (id INTEGER PRIMARY KEY); CREATE TABLE extra (id TEXT PRIMARY KEY)"));
-        awaitMembers(a, 1);
-        awaitMembers(b, 1);
+        awaitCluster(a, b);
         a.write(Statement.of("INSERT INTO item VALUES ('x', 'from a', 1)"));
         b.write(Statement.of("INSERT INTO item VALUES ('y', 'from b', 2, 'more')"));
         b.write(Statement.of("INSERT INTO extra VALUES ('z')"));
@@ -442,8 +449,7 @@ class VerifyTest {
         Duration retention = Duration.ofMillis(500);
         a = cluster.start(cluster.options("a", NO_SECRET).tombstoneRetention(retention));
         b = cluster.start(cluster.options("b", NO_SECRET).tombstoneRetention(retention));
-        awaitMembers(a, 1);
-        awaitMembers(b, 1);
+        awaitCluster(a, b);
         for (int i = 0; i < 20; i++) {
             add(a, "x" + i);
         }

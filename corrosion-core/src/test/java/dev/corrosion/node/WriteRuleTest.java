@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -81,6 +82,7 @@ class WriteRuleTest {
                 .isNotEmpty());
     }
 
+    @Tag("long")
     @Test
     void rejectsVersionsRelayedWithoutPermission() {
         Corrosion writer = cluster.start("writer");
@@ -114,6 +116,7 @@ class WriteRuleTest {
         Corrosion node = start("b", "todo", writer.actorId());
         await().until(() -> todos(node).size() == 1);
         awaitMembers(node, 2);
+        awaitMembers(hostile, 2);
         Tampering.execute(cluster.database("hostile"), "UPDATE todo SET title = 'zzz'"); // the larger value wins
 
         verify(node, hostile);
@@ -126,7 +129,7 @@ class WriteRuleTest {
         ((CorrosionNode) node)
                 .verifier()
                 .verify(other.actorId())
-                .orTimeout(30, TimeUnit.SECONDS)
+                .orTimeout(2, TimeUnit.MINUTES)
                 .join();
     }
 

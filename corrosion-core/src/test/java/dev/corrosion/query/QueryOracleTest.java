@@ -2,11 +2,11 @@ package dev.corrosion.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.LongerAtNight;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class QueryOracleTest {
 
     private static final long[] FEW = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10};
-    private static final int FIXED = 40;
+    private static final int IN_CI = 15;
+    private static final int NIGHTLY = 40;
     private static final int RANDOM = 20;
 
     /** Smallest share of the queries that each tier must have, in percent. */
@@ -33,10 +34,10 @@ class QueryOracleTest {
         run(Seeds.few("query", FEW));
     }
 
-    @Tag("long")
+    @LongerAtNight
     @Test
     void reportsChangesThatAddUpWithManySeeds() throws SQLException {
-        run(Seeds.many("query", FIXED, RANDOM));
+        run(Seeds.many("query", IN_CI, NIGHTLY, RANDOM));
     }
 
     private static void run(LongStream seeds) throws SQLException {

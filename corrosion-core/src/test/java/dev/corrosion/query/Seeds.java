@@ -1,5 +1,6 @@
 package dev.corrosion.query;
 
+import dev.corrosion.build.Tier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -21,16 +22,22 @@ public final class Seeds {
         return configured(name).orElseGet(() -> LongStream.of(seeds));
     }
 
+    /** Returns {@code -DNAME.seeds=FROM..TO}, or the numbers from 1 to the last one for this tier. */
+    public static LongStream upTo(String name, int inCi, int nightly) {
+        return configured(name).orElseGet(() -> LongStream.rangeClosed(1, Tier.choose(inCi, nightly)));
+    }
+
     /**
      * Returns the seeds for long tests: {@code -DNAME.seeds=FROM..TO}, or the regressions in {@code /NAME/seeds.txt},
      * the numbers from 1, and random ones in the profile {@code random}.
      *
-     * @param fixed how many numbers from 1
+     * @param inCi how many numbers from 1 in CI
+     * @param nightly how many at night
      * @param random how many random ones
      */
-    public static LongStream many(String name, int fixed, int random) {
+    public static LongStream many(String name, int inCi, int nightly, int random) {
         return configured(name).orElseGet(() -> {
-            LongStream known = LongStream.concat(regressions(name), LongStream.rangeClosed(1, fixed));
+            LongStream known = LongStream.concat(regressions(name), upTo(name, inCi, nightly));
             int count = Boolean.getBoolean("test.random") ? random : 0;
             return LongStream.concat(known, new SecureRandom().longs(count, 1, MAX_RANDOM))
                     .distinct();

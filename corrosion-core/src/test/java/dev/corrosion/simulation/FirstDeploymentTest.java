@@ -19,7 +19,7 @@ class FirstDeploymentTest {
 
     private final Mailers app;
 
-    FirstDeploymentTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    FirstDeploymentTest(@TempDir Path directory) {
         app = new Mailers(directory);
         app.kind = DeliveryOptions.Kind.NEW_ROWS;
         app.pay(1, 1100);

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Row;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Tier;
 import dev.corrosion.query.Seeds;
 import dev.corrosion.simulation.FleetFindings.Check;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,18 +28,18 @@ class FleetTest {
 
     private final Path directory;
 
-    FleetTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    FleetTest(@TempDir Path directory) {
         this.directory = directory;
     }
 
     static LongStream fewSeeds() {
-        return Seeds.few("simulation", 1, 2, 3);
+        return Seeds.few("simulation", 3);
     }
 
     static LongStream manySeeds() {
         return Seeds.few(
                 "simulation",
-                LongStream.concat(LongStream.rangeClosed(4, 30), LongStream.of(FAILED))
+                LongStream.concat(LongStream.rangeClosed(1, Tier.choose(6, 30)), LongStream.of(FAILED))
                         .toArray());
     }
 
@@ -48,7 +49,7 @@ class FleetTest {
         run(seed, false);
     }
 
-    @Tag("long")
+    @LongerAtNight
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("manySeeds")
     void keepsItsGuaranteesWithManySeeds(long seed) {
@@ -60,7 +61,7 @@ class FleetTest {
         run(2, true);
     }
 
-    @Tag("long")
+    @LongerAtNight
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seedsWithOptions")
     void keepsTheOptionsOfTablesWithManySeeds(long seed) {
@@ -68,7 +69,8 @@ class FleetTest {
     }
 
     static LongStream seedsWithOptions() {
-        return Seeds.few("simulation", LongStream.rangeClosed(3, 14).toArray());
+        return Seeds.few(
+                "simulation", LongStream.rangeClosed(3, Tier.choose(5, 14)).toArray());
     }
 
     @Test

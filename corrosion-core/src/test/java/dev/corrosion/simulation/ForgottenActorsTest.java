@@ -29,7 +29,7 @@ class ForgottenActorsTest {
 
     private final World world;
 
-    ForgottenActorsTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    ForgottenActorsTest(@TempDir Path directory) {
         this.world = new World(
                 5,
                 new Settings(

@@ -59,7 +59,7 @@ class JoiningTest {
 
     private long written;
 
-    JoiningTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    JoiningTest(@TempDir Path directory) {
         PlantedBug questions = new PlantedBug() {
             @Override
             public int copies(Delivery delivery) {

@@ -13,7 +13,7 @@ class KeyOnlyTableTest {
     private static final String SECOND = "CREATE TABLE t (k TEXT PRIMARY KEY, v);";
 
     @Test
-    void firstReleaseSeesAndPassesOnRowsOfTheSecond(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    void firstReleaseSeesAndPassesOnRowsOfTheSecond(@TempDir Path directory) {
         try (ScriptedCluster cluster = new ScriptedCluster(directory)) {
             cluster.start(SECOND, cluster.a);
             cluster.start(FIRST, cluster.b);

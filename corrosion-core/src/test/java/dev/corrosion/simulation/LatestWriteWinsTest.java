@@ -32,7 +32,7 @@ class LatestWriteWinsTest {
     private final Machine b;
     private final Machine c;
 
-    LatestWriteWinsTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    LatestWriteWinsTest(@TempDir Path directory) {
         cluster = new ScriptedCluster(directory);
         world = cluster.world;
         a = cluster.a;

@@ -21,7 +21,7 @@ class LeavingRowsTest {
 
     private final Mailers app;
 
-    LeavingRowsTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    LeavingRowsTest(@TempDir Path directory) {
         app = new Mailers(directory);
         app.start(0, "");
         app.run(1);

@@ -20,7 +20,7 @@ class ListenerNamesTest {
 
     private final Mailers app;
 
-    ListenerNamesTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    ListenerNamesTest(@TempDir Path directory) {
         app = new Mailers(directory);
     }
 

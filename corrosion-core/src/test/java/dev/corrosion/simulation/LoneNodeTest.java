@@ -23,7 +23,7 @@ class LoneNodeTest {
     private final Machine b;
     private final Machine c;
 
-    LoneNodeTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    LoneNodeTest(@TempDir Path directory) {
         cluster = new ScriptedCluster(directory);
         a = cluster.a;
         b = cluster.b;

@@ -26,7 +26,7 @@ class LongAbsenceTest {
     private final ScriptedCluster cluster;
     private final Machine away;
 
-    LongAbsenceTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    LongAbsenceTest(@TempDir Path directory) {
         cluster = new ScriptedCluster(directory);
         away = cluster.c;
     }

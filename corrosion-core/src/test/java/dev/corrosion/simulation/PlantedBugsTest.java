@@ -34,7 +34,7 @@ class PlantedBugsTest {
 
     private final Path directory;
 
-    PlantedBugsTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    PlantedBugsTest(@TempDir Path directory) {
         this.directory = directory;
     }
 

@@ -33,7 +33,7 @@ class RecipesTest {
     private final Machine b;
     private final Machine c;
 
-    RecipesTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    RecipesTest(@TempDir Path directory) {
         cluster = new ScriptedCluster(directory);
         world = cluster.world;
         a = cluster.a;

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +35,7 @@ class ReplacedMachinesTest {
 
     private final World world;
 
-    ReplacedMachinesTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    ReplacedMachinesTest(@TempDir Path directory) {
         this.world = new World(
                 3,
                 new Settings(
@@ -60,6 +61,7 @@ class ReplacedMachinesTest {
         world.close();
     }
 
+    @Tag("long")
     @Test
     void tombstonesAreCollectedAlthoughNoNodeIsOldEnough() {
         world.machines.forEach(Machine::start);

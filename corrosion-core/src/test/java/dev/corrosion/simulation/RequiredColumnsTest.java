@@ -23,7 +23,7 @@ class RequiredColumnsTest {
     private final Machine b;
     private final Machine c;
 
-    RequiredColumnsTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    RequiredColumnsTest(@TempDir Path directory) {
         cluster = new ScriptedCluster(directory);
         world = cluster.world;
         a = cluster.a;

@@ -40,7 +40,7 @@ class RollingUpdateTest {
     private final World world;
     private int written;
 
-    RollingUpdateTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    RollingUpdateTest(@TempDir Path directory) {
         this.world = new World(7, SETTINGS, directory, PlantedBug.NONE, null);
         world.watch(new CompatibilityInvariant(world));
         world.machines.forEach(machine -> machine.software = Software.UNANNOUNCED);

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +35,7 @@ class RolloutTest {
     private final Path directory;
     private World world;
 
-    RolloutTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    RolloutTest(@TempDir Path directory) {
         this.directory = directory;
         this.world = world(0, false);
     }
@@ -69,10 +70,16 @@ class RolloutTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("rollout.seeds", 4));
+        return LongStream.rangeClosed(2, Long.getLong("rollout.seeds", 4));
+    }
+
+    @Test
+    void replacedNodesAreAvailableWithAllRowsOnly() {
+        replacedNodesAreAvailableWithAllRowsOnly(1);
     }
 
     /** Replaces up to three of four nodes at once, and disturbs them while they copy. */
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("seeds")
     void replacedNodesAreAvailableWithAllRowsOnly(long seed) {

@@ -34,7 +34,7 @@ class RowExpiryTest {
     private final Machine b;
     private final Machine c;
 
-    RowExpiryTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    RowExpiryTest(@TempDir Path directory) {
         cluster = new ScriptedCluster(directory);
         world = cluster.world;
         a = cluster.a;

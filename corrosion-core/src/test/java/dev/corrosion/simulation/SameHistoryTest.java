@@ -31,10 +31,10 @@ class SameHistoryTest {
 
     /** Any test that runs a {@link World} can be added. */
     private static final List<DiscoverySelector> SCENARIOS = List.of(
-            selectIteration(selectMethod(SimulationTest.class, "convergesDespiteFaults", "long"), 0, 3),
+            selectIteration(selectMethod(SimulationTest.class, "convergesDespiteFaults", "long"), 0, 2),
             selectIteration(selectMethod(FleetTest.class, "keepsItsGuarantees", "long"), 0),
             selectMethod(SubscriptionOracleTest.class, "matchesRepeatedQueries", Path.class.getName()),
-            selectMethod(SharedWorkTest.class, "rollingRestartRepeatsNothing"),
+            selectIteration(selectMethod(SharedWorkTest.class, "rollingRestartRepeatsNothing", "long"), 0),
             selectMethod(LeavingRowsTest.class, "rowsThatTheOwnerNeverSawAreDelivered"),
             selectMethod(ListenerNamesTest.class, "applicationsThatSharedANameKeepItsMarks"),
             selectMethod(FirstDeploymentTest.class, "emptyNodesThatStartTogetherSkipTheOldRowsOnly"),
@@ -55,7 +55,7 @@ class SameHistoryTest {
     @ExtendWith(LogsDisabled.class)
     static class ShortStorm {
         @Test
-        void runs(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+        void runs(@TempDir Path directory) {
             new Storm(1, 10, directory, null).run();
         }
     }

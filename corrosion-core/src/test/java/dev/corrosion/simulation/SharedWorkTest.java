@@ -3,6 +3,7 @@ package dev.corrosion.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.node.SimulatedNode;
 import dev.corrosion.query.Seeds;
 import dev.corrosion.simulation.SharedWork.Bug;
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Instances of an application that share the changes of a result, on whole nodes. */
 @ExtendWith(LogsDisabled.class)
@@ -48,7 +48,7 @@ class SharedWorkTest {
     private World world;
     private SharedWork work;
 
-    SharedWorkTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    SharedWorkTest(@TempDir Path directory) {
         this.directory = directory;
         this.world = new World(0, SETTINGS, directory, PlantedBug.NONE, null);
         this.work = new SharedWork(world, Bug.NONE);
@@ -100,14 +100,9 @@ class SharedWorkTest {
         }
     }
 
-    @Test
-    void rollingRestartRepeatsNothing() {
-        rollingRestartRepeatsNothing(1);
-    }
-
-    @Tag("long")
+    @LongerAtNight
     @ParameterizedTest
-    @ValueSource(longs = {2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("moreSeeds")
     void rollingRestartRepeatsNothing(long seed) {
         start(seed, Bug.NONE);
         restartAll();
@@ -118,9 +113,9 @@ class SharedWorkTest {
         assertThat(work.repeated()).isZero();
     }
 
-    @Tag("long")
+    @LongerAtNight
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @MethodSource("seeds")
     void releaseWithAnotherQueryRepeatsNothing(long seed) {
         start(seed, Bug.NONE);
         work.query = SharedWork.LATER;
@@ -188,9 +183,9 @@ class SharedWorkTest {
     }
 
     /** Its rows wait, but not those of instances that it cannot accept. */
-    @Tag("long")
+    @LongerAtNight
     @ParameterizedTest
-    @ValueSource(longs = {1, 2})
+    @MethodSource("fullDiskSeeds")
     void fullDiskStopsOnlyItsOwnInstance(long seed) {
         start(seed, Bug.NONE);
         Machine full = world.machines.get(0);
@@ -211,9 +206,9 @@ class SharedWorkTest {
     }
 
     /** Prints the number of repeated calls. */
-    @Tag("long")
+    @LongerAtNight
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("moreSeeds")
     void crashesLoseNothingAndRepeatWhatWasUnderWay(long seed) {
         start(seed, Bug.NONE);
         crashSome(10);
@@ -225,9 +220,9 @@ class SharedWorkTest {
     }
 
     /** Prints the number of repeated calls. */
-    @Tag("long")
+    @LongerAtNight
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @MethodSource("partitionSeeds")
     void partitionLosesNothing(long seed) {
         start(seed, Bug.NONE);
         work.passing = seed % 2 == 0 ? 0.5 : 0;
@@ -250,7 +245,7 @@ class SharedWorkTest {
     }
 
     /** Crashes, one-way partitions, full disks, pauses and releases with another query, all at once. */
-    @Tag("long")
+    @LongerAtNight
     @ParameterizedTest
     @MethodSource("seeds")
     void manyFaultsLoseNothing(long seed) {
@@ -285,7 +280,20 @@ class SharedWorkTest {
     }
 
     static LongStream seeds() {
-        return Seeds.few("sharedWork", 1, 2, 3, 4);
+        return Seeds.upTo("sharedWork", 1, 4);
+    }
+
+    static LongStream moreSeeds() {
+        return Seeds.upTo("sharedWork", 1, 8);
+    }
+
+    static LongStream fullDiskSeeds() {
+        return Seeds.upTo("sharedWork", 1, 2);
+    }
+
+    /** Orders leave the result only with even seeds. */
+    static LongStream partitionSeeds() {
+        return Seeds.upTo("sharedWork", 2, 4);
     }
 
     @Tag("long")

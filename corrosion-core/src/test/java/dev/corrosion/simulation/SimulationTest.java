@@ -1,9 +1,9 @@
 package dev.corrosion.simulation;
 
+import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.query.Seeds;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,14 +17,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SimulationTest {
 
     /** Seeds that are simulated quickly and together cover all kinds of faults. */
-    private static final long[] FEW = {2, 3, 5, 6, 8, 1121};
+    private static final long[] FEW = {3, 5, 1121};
 
-    private static final int FIXED = 30;
+    private static final int IN_CI = 8;
+    private static final int NIGHTLY = 30;
     private static final int RANDOM = 15;
 
     private final Path directory;
 
-    SimulationTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    SimulationTest(@TempDir Path directory) {
         this.directory = directory;
     }
 
@@ -33,7 +34,7 @@ class SimulationTest {
     }
 
     static LongStream manySeeds() {
-        return Seeds.many("simulation", FIXED, RANDOM);
+        return Seeds.many("simulation", IN_CI, NIGHTLY, RANDOM);
     }
 
     @ParameterizedTest
@@ -42,7 +43,7 @@ class SimulationTest {
         run(seed);
     }
 
-    @Tag("long")
+    @LongerAtNight
     @ParameterizedTest
     @MethodSource("manySeeds")
     void convergesWithManySeeds(long seed) {

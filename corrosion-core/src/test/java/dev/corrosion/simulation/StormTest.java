@@ -13,7 +13,7 @@ class StormTest {
     private static final long SEED = Long.getLong("storm.seed", 1);
 
     @Test
-    void recoversWithoutLossOrSlowdown(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    void recoversWithoutLossOrSlowdown(@TempDir Path directory) {
         System.out.println("storm: " + new Storm(SEED, 1, directory, null).run().replace("\n", "\nstorm: "));
     }
 }

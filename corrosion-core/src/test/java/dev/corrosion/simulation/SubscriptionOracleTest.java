@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
+import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.query.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SubscriptionOracleTest {
 
     private static final long[] FEW = {1, 2, 3};
-    private static final int FIXED = 40;
+    private static final int IN_CI = 5;
+    private static final int NIGHTLY = 40;
     private static final int RANDOM = 20;
 
     /** Seed of a history with many events. */
@@ -42,15 +44,14 @@ class SubscriptionOracleTest {
     private static final int BUG_EVENT = 5;
 
     @Test
-    void matchesRepeatedQueries(@TempDir(factory = InMemoryDirectory.class) Path directory) throws IOException {
+    void matchesRepeatedQueries(@TempDir Path directory) throws IOException {
         run(Seeds.few("subscription", FEW), directory);
     }
 
-    @Tag("long")
+    @LongerAtNight
     @Test
-    void matchesRepeatedQueriesWithManySeeds(@TempDir(factory = InMemoryDirectory.class) Path directory)
-            throws IOException {
-        run(Seeds.many("subscription", FIXED, RANDOM), directory);
+    void matchesRepeatedQueriesWithManySeeds(@TempDir Path directory) throws IOException {
+        run(Seeds.many("subscription", IN_CI, NIGHTLY, RANDOM), directory);
     }
 
     private static void run(LongStream seeds, Path directory) throws IOException {
@@ -74,7 +75,7 @@ class SubscriptionOracleTest {
 
     @Tag("long")
     @Test
-    void repeatsHistoryWithSameSeed(@TempDir(factory = InMemoryDirectory.class) Path directory) throws IOException {
+    void repeatsHistoryWithSameSeed(@TempDir Path directory) throws IOException {
         List<String> hashes = new ArrayList<>();
         for (int run = 0; run < 2; run++) {
             Path own = Files.createDirectory(directory.resolve("run" + run));
@@ -87,7 +88,7 @@ class SubscriptionOracleTest {
     }
 
     @Test
-    void detectsMissingChange(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    void detectsMissingChange(@TempDir Path directory) {
         assertDetected(
                 directory,
                 event -> event instanceof RowChange change && !change.last() ? null : event,
@@ -96,7 +97,7 @@ class SubscriptionOracleTest {
     }
 
     @Test
-    void detectsResultThatNeverExisted(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    void detectsResultThatNeverExisted(@TempDir Path directory) {
         assertDetected(
                 directory,
                 event -> event instanceof RowChange change && !change.last() ? asLast(change) : event,
@@ -104,7 +105,7 @@ class SubscriptionOracleTest {
     }
 
     @Test
-    void detectsSnapshotWithMissingRow(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    void detectsSnapshotWithMissingRow(@TempDir Path directory) {
         assertDetected(directory, event -> event instanceof RowSnapshot ? null : event, "has not given these rows");
     }
 

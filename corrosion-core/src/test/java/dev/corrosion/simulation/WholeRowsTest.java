@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,7 +78,7 @@ class WholeRowsTest {
     private boolean pushesLost;
     private boolean orderChecked = true;
 
-    WholeRowsTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    WholeRowsTest(@TempDir Path directory) {
         world = new World(1, SETTINGS, directory, new Network(), null);
         writer = world.machines.get(0);
         other = world.machines.get(1);
@@ -356,6 +357,7 @@ class WholeRowsTest {
         awaitRows("lines", 1, 10);
     }
 
+    @Tag("long")
     @Test
     void fullQueueGivesUpOrderButNotWholeRows() {
         orderChecked = false;
@@ -385,7 +387,9 @@ class WholeRowsTest {
             world.run(Duration.ofMillis(20)); // less than a round trip
         }
 
-        assertThat(count("orders WHERE state = 'NEW'")).isGreaterThan(200);
+        // The reader stands still twice for about 250 ms, to compare and to ask, and the link is hardly faster than the
+        // writer. So it trails by up to 24 of the 40 transactions, and shows at least 16 with 20 rows each.
+        assertThat(count("orders WHERE state = 'NEW'")).isGreaterThan(300);
         assertHealthy();
     }
 

@@ -48,7 +48,7 @@ class WorkTest {
     private final Machine writer;
     private final Machine receiver;
 
-    WorkTest(@TempDir(factory = InMemoryDirectory.class) Path directory) {
+    WorkTest(@TempDir Path directory) {
         this.world = new World(1, SETTINGS, directory, PlantedBug.NONE, null);
         this.writer = world.machines.get(0);
         this.receiver = world.machines.get(1);

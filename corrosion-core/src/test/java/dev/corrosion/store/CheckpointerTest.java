@@ -131,6 +131,7 @@ class CheckpointerTest {
         assertThat(write(1)).isLessThan(Checkpointer.STOP_BYTES);
     }
 
+    @Tag("long")
     @Test
     void writesContinueDespiteAReadThatCannotBeInterrupted() {
         assertThatThrownBy(() -> test.database.read(c -> {

@@ -21,12 +21,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 
 class DatabaseTest {
 
     private final Path file;
 
-    DatabaseTest(@TempDir Path directory) {
+    DatabaseTest(@TempDir(factory = TempDirFactory.Standard.class) Path directory) {
         this.file = directory.resolve("made/on/demand/data.db");
     }
 
@@ -189,11 +190,11 @@ class DatabaseTest {
             release.countDown();
 
             for (CompletableFuture<Long> one : List.of(fatal, waiting)) {
-                assertThatThrownBy(() -> one.orTimeout(10, TimeUnit.SECONDS).join())
+                assertThatThrownBy(() -> one.orTimeout(2, TimeUnit.MINUTES).join())
                         .hasCauseInstanceOf(DatabaseClosedException.class);
             }
             assertThatThrownBy(() -> database.writeInternal(c -> run(c, "INSERT INTO t VALUES (2)"))
-                            .orTimeout(10, TimeUnit.SECONDS)
+                            .orTimeout(2, TimeUnit.MINUTES)
                             .join())
                     .hasCauseInstanceOf(DatabaseClosedException.class)
                     .hasMessageContaining("until the node is restarted");

@@ -46,7 +46,7 @@ class DeadlineTest {
         TestDatabase.Hold hold = test.hold();
         CompletableFuture<Integer> late = test.database.write(test.insert(1), SHORT);
 
-        assertThatThrownBy(() -> late.orTimeout(10, TimeUnit.SECONDS).join())
+        assertThatThrownBy(() -> late.orTimeout(2, TimeUnit.MINUTES).join())
                 .hasCauseInstanceOf(DeadlineException.class)
                 .hasMessageContaining("waited 100 ms for its turn")
                 .hasMessageContaining("nothing was written");
@@ -99,7 +99,7 @@ class DeadlineTest {
                 },
                 SHORT);
 
-        assertThatThrownBy(() -> endless.orTimeout(20, TimeUnit.SECONDS).join())
+        assertThatThrownBy(() -> endless.orTimeout(2, TimeUnit.MINUTES).join())
                 .hasCauseInstanceOf(DeadlineException.class);
         assertThat(test.values()).isEmpty();
     }

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 
 /** Acknowledged writes survive a crash, whatever applications, tools and people do with the files meanwhile. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "open files cannot be deleted there")
@@ -32,7 +34,7 @@ class FilesInUseTest {
     private final Path directory;
     private final Path file;
 
-    FilesInUseTest(@TempDir Path directory) {
+    FilesInUseTest(@TempDir(factory = TempDirFactory.Standard.class) Path directory) {
         this.directory = directory;
         this.file = directory.resolve("data").resolve("app.db");
     }
@@ -82,6 +84,7 @@ class FilesInUseTest {
         requireRows(rounds);
     }
 
+    @Tag("long")
     @Test
     void survivesCopiesOfTheDirectoryByTheApplication() throws Exception {
         int rounds = 20;
@@ -97,6 +100,7 @@ class FilesInUseTest {
         requireRows(rounds);
     }
 
+    @Tag("long")
     @Test
     void survivesForeignReadsUnderHeavyWrites() throws Exception {
         Path acknowledged = directory.resolve("acknowledged");
@@ -239,6 +243,7 @@ class FilesInUseTest {
         }
     }
 
+    @Tag("long")
     @Test
     void endsWhenAnotherNodeHasTakenTheLock() throws Exception {
         try (OtherProcess node = new OtherProcess(file)) {

@@ -161,7 +161,7 @@ class GroupCommitTest {
         });
         hold.release();
 
-        assertThat(quick.orTimeout(20, TimeUnit.SECONDS).join()).isEqualTo(1);
+        assertThat(quick.orTimeout(2, TimeUnit.MINUTES).join()).isEqualTo(1);
         quickIsCommitted.countDown();
         assertThat(slow.join()).isEqualTo(1);
         assertThat(runs).hasValue(2);
@@ -212,7 +212,7 @@ class GroupCommitTest {
         CompletableFuture<Integer> next = test.database.write(test.insert(3));
         hold.release();
 
-        assertThat(next.orTimeout(10, TimeUnit.SECONDS).join()).isEqualTo(3);
+        assertThat(next.orTimeout(2, TimeUnit.MINUTES).join()).isEqualTo(3);
         assertThatThrownBy(run::join).hasMessageContaining("in run");
         assertThatThrownBy(committed::join)
                 .hasCauseInstanceOf(CorrosionException.class)

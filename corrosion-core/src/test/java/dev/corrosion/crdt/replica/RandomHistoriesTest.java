@@ -2,6 +2,8 @@ package dev.corrosion.crdt.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +12,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RandomHistoriesTest {
 
     private static final String SEEDS = "crdt.seeds";
-    private static final String DEFAULT_SEEDS = "1..30";
+    private static final String DEFAULT_SEEDS = Tier.choose("1..6", "1..30");
 
     /** Seeds beyond the default that found errors in histories of nodes. */
     private static final List<Long> REGRESSION_SEEDS = List.of(49L, 53L);
@@ -39,13 +40,13 @@ class RandomHistoriesTest {
         this.directory = directory;
     }
 
-    @Tag("long")
+    @LongerAtNight
     @Test
     void followsModelWhenMergingSingleChanges() throws IOException {
         runSeeds("stores", RandomHistory::run);
     }
 
-    @Tag("long")
+    @LongerAtNight
     @Test
     void followsModelWhenMergingWholeVersions() throws IOException {
         runSeeds("nodes", NodeHistory::run);

@@ -8,6 +8,7 @@ import dev.corrosion.feature.Payload;
 import dev.corrosion.feature.Software;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.node.runtime.EventLoop;
+import dev.corrosion.node.runtime.HurriedLoop;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.ThreadEventLoop;
 import dev.corrosion.protocol.Message;
@@ -27,9 +28,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,7 +41,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,7 +50,7 @@ class SnapshotClientTest {
     private static final ActorId PEER = new ActorId(new UUID(0, 1));
     private static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
-    private final EventLoop loop = new ThreadEventLoop("snapshot-test");
+    private final EventLoop loop = new HurriedLoop(new ThreadEventLoop("snapshot-test"));
     private final ExecutorService executor = Executors.newSingleThreadExecutor();
     private final ExecutorService network = Executors.newSingleThreadExecutor();
     private final Path directory;
@@ -82,8 +84,14 @@ class SnapshotClientTest {
     private static void fill(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE t (b)");
+        }
+        Random random = new Random(1);
+        byte[] incompressible = new byte[100_000];
+        try (PreparedStatement insert = connection.prepareStatement("INSERT INTO t VALUES (?)")) {
             for (int i = 0; i < 40; i++) {
-                statement.execute("INSERT INTO t VALUES (randomblob(100000))");
+                random.nextBytes(incompressible);
+                insert.setBytes(1, incompressible);
+                insert.execute();
             }
         }
     }
@@ -146,7 +154,6 @@ class SnapshotClientTest {
         assertThat(isCoolingDown(client, 10_000_000)).isFalse();
     }
 
-    @Tag("long")
     @Test
     void coolsDownAfterSeveralBrokenFetches() {
         chunksPerLink = 0;
@@ -247,8 +254,12 @@ class SnapshotClientTest {
 
         private Message withWrongHashIfDamaged(Message message) {
             return damaged && message instanceof SnapshotHeader header
-                    ? new SnapshotHeader("00" + header.sha256().substring(2), header.bytes(), header.offset())
+                    ? new SnapshotHeader(withAnotherFirstDigit(header.sha256()), header.bytes(), header.offset())
                     : message;
+        }
+
+        private static String withAnotherFirstDigit(String hash) {
+            return (hash.startsWith("0") ? "1" : "0") + hash.substring(1);
         }
 
         @Override

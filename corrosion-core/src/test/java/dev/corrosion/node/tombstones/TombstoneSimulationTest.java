@@ -2,6 +2,8 @@ package dev.corrosion.node.tombstones;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.query.Seeds;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -17,15 +19,15 @@ class TombstoneSimulationTest {
 
     private static final int STEPS = Integer.getInteger("tombstone.steps", 300);
 
-    @Tag("long")
+    @LongerAtNight
     @Test
     void keepsRowsDeletedAndNodesEqual() throws SQLException {
-        String[] seeds = System.getProperty("tombstone.seeds", "1..12").split("\\.\\.", 2);
+
         long collected = 0;
         long restarts = 0;
         long generations = 0;
         long forgotten = 0;
-        for (long seed = Long.parseLong(seeds[0]); seed <= Long.parseLong(seeds[1]); seed++) {
+        for (long seed : Seeds.upTo("tombstone", 3, 12).toArray()) {
             try (TombstoneWorld world = new TombstoneWorld(seed, TombstoneWorld.Fault.NONE)) {
                 world.run(STEPS);
                 List<List<String>> results = world.results();

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyPair;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -43,9 +44,19 @@ class DerivedKeyFileTest {
 
     @Test
     void ignoresDamagedFile() throws IOException {
+        ignoresDamageAtEvery(70);
+    }
+
+    @Tag("long")
+    @Test
+    void ignoresDamageAnywhereInTheFile() throws IOException {
+        ignoresDamageAtEvery(7);
+    }
+
+    private void ignoresDamageAtEvery(int bytes) throws IOException {
         file.write(SECRET, KEYS);
         byte[] content = Files.readAllBytes(path);
-        for (int i = 0; i < content.length; i += 7) {
+        for (int i = 0; i < content.length; i += bytes) {
             byte[] damaged = content.clone();
             damaged[i] ^= 1;
             Files.write(path, damaged);
@@ -76,6 +87,7 @@ class DerivedKeyFileTest {
                 .hasValueSatisfying(kept -> assertThat(kept.getPrivate()).isEqualTo(derived.getPrivate()));
     }
 
+    @Tag("long")
     @Test
     void derivesKeyOnceAndAgainForAnotherSecret() {
         String secret = "used by this test only";

@@ -53,7 +53,7 @@ class AddressSocketsTest {
     void followsAddedAndRemovedAddresses() {
         try (TestNode all = openOnAllAddresses("127.0.0.1");
                 TestNode a = TestNode.open(
-                        SECRET, options -> options.withTimeouts(Duration.ofSeconds(30), Duration.ofMillis(500)))) {
+                        SECRET, options -> options.withTimeouts(TestNode.NEVER_IDLE, Duration.ofMillis(500)))) {
             send(a, all, "127.0.0.2", 1);
             await().until(() -> !a.listener().shed.isEmpty());
             assertThat(all.listener().frames).isEmpty();

@@ -100,7 +100,7 @@ class ExchangeTest {
 
     @Test
     void abortsInsteadOfLosingFramesIfResponderDoesNotWait() {
-        var tight = new QuicOptions.Limits(1 << 20, 1 << 20, 8, Duration.ofSeconds(30));
+        var tight = new QuicOptions.Limits(1 << 20, 1 << 20, 8, TestNode.PATIENCE);
         try (TestNode a = TestNode.open();
                 TestNode b = TestNode.open(options -> options.withLimits(tight))) {
             b.listener().answer = (request, responder) -> {
@@ -179,7 +179,7 @@ class ExchangeTest {
 
     @Test
     void rejectsExchangesBeyondLimit() {
-        var few = new QuicOptions.Limits(8 << 20, 1 << 20, 4, Duration.ofSeconds(30));
+        var few = new QuicOptions.Limits(8 << 20, 1 << 20, 4, TestNode.PATIENCE);
         try (TestNode a = TestNode.open(options -> options.withLimits(few));
                 TestNode b = TestNode.open()) {
             List<ExchangeResponder> open = new CopyOnWriteArrayList<>();

@@ -49,7 +49,7 @@ class HostilePeerTest {
     private static final int STREAMS = EXCHANGES * QuicOptions.Limits.QUIC_STREAMS_PER_EXCHANGE;
     private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
+
     private static final byte[] REQUEST = {7};
 
     private TestNode node;
@@ -57,13 +57,13 @@ class HostilePeerTest {
 
     @BeforeEach
     void open() {
-        open(LONG_TIMEOUT, IDLE_TIMEOUT);
+        open(LONG_TIMEOUT, TestNode.PATIENCE);
     }
 
-    private void open(Duration exchangeTimeout, Duration idleTimeout) {
+    private void open(Duration exchangeTimeout, Duration connectTimeout) {
         var limits = new QuicOptions.Limits(8 << 20, 1 << 20, EXCHANGES, exchangeTimeout);
         node = TestNode.open(
-                CLUSTER, options -> options.withLimits(limits).withTimeouts(idleTimeout, Duration.ofSeconds(2)));
+                CLUSTER, options -> options.withLimits(limits).withTimeouts(TestNode.NEVER_IDLE, connectTimeout));
         other = TestNode.open(CLUSTER, options -> options);
         node.listener().answer = (request, responder) -> answer(responder);
         requireAnswered();
@@ -102,6 +102,8 @@ class HostilePeerTest {
 
     @Test
     void limitsIncompleteHandshakes() throws Exception {
+        close();
+        open(LONG_TIMEOUT, Duration.ofSeconds(2));
         int before = (int) node.stats().handshakesFailed();
         List<byte[]> firstPackets = firstPackets(200);
         try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
@@ -141,15 +143,12 @@ class HostilePeerTest {
     @Tag("long")
     @Test
     void limitsLinksPerMember() throws Exception {
-        // The first links must not time out while a busy machine opens the last ones.
-        Duration idle = Duration.ofMinutes(10);
-        close();
-        open(LONG_TIMEOUT, idle);
+
         ActorId actor = new ActorId(UUID.randomUUID());
         List<RawClient> clients = new ArrayList<>();
         try {
             for (int i = 0; i < LinkTable.MAX_LINKS_PER_MEMBER + 2; i++) {
-                clients.add(member(actor, idle));
+                clients.add(member(actor));
             }
             for (RawClient last : clients.subList(LinkTable.MAX_LINKS_PER_MEMBER, clients.size())) {
                 assertThat(last.closed.get(2, TimeUnit.MINUTES).error()).isEqualTo(ErrorCode.BUSY.code());
@@ -165,7 +164,7 @@ class HostilePeerTest {
     @Test
     void abortsRequestsThatNeverComplete() throws Exception {
         close();
-        open(SHORT_TIMEOUT, IDLE_TIMEOUT);
+        open(SHORT_TIMEOUT, TestNode.PATIENCE);
         try (RawClient member = member()) {
             List<QuicStreamChannel> streams = new ArrayList<>();
             for (int i = 0; i < MAX_INCOMING; i++) {
@@ -274,12 +273,11 @@ class HostilePeerTest {
 
     /** Returns a client with a valid certificate that has sent its greeting. */
     private RawClient member() throws Exception {
-        return member(new ActorId(UUID.randomUUID()), Duration.ofSeconds(5));
+        return member(new ActorId(UUID.randomUUID()));
     }
 
-    private RawClient member(ActorId actor, Duration idle) throws Exception {
-        RawClient client =
-                new RawClient(node.address(), CLUSTER.issue(actor, Instant.now()), QuicContexts.PROTOCOL, idle);
+    private RawClient member(ActorId actor) throws Exception {
+        RawClient client = new RawClient(node.address(), CLUSTER.issue(actor, Instant.now()), QuicContexts.PROTOCOL);
         long before = node.stats().connectionsOpened();
         client.write(frame(
                 new HelloFrame(actor, 1, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9), "").encode()));

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LostPeerTest {
@@ -29,9 +30,9 @@ class LostPeerTest {
 
     @Test
     void detectsLostPeerBeforeIdleTimeout() throws Exception {
-        try (TestNode a = TestNode.open(LostPeerTest::shortTimeout);
-                TestNode b = TestNode.open();
-                Relay relay = new Relay(b.address())) {
+        try (TestNode b = TestNode.open();
+                Relay relay = new Relay(b.address());
+                TestNode a = TestNode.open(LostPeerTest::shortTimeout)) {
             a.transport().sendFrame(relay.address(), numbered(0, 8));
             await().until(() -> b.listener().frames.size() == 1);
             relay.interrupted = true;
@@ -45,6 +46,7 @@ class LostPeerTest {
         }
     }
 
+    @Tag("long")
     @Test
     void keepsIdleLinkOpen() {
         try (TestNode a = TestNode.open(LostPeerTest::shortTimeout);
@@ -58,9 +60,9 @@ class LostPeerTest {
 
     @Test
     void usesOneLinkForTwoAddressesOfPeer() throws Exception {
-        try (TestNode a = TestNode.open();
-                TestNode b = TestNode.open();
-                Relay relay = new Relay(b.address())) {
+        try (TestNode b = TestNode.open();
+                Relay relay = new Relay(b.address());
+                TestNode a = TestNode.open()) { // closed first, while its peer can still answer
             a.transport().sendFrame(relay.address(), numbered(0, 8));
             await().until(() -> b.listener().frames.size() == 1);
             a.transport().sendFrame(b.address(), numbered(1, 8));
@@ -71,6 +73,7 @@ class LostPeerTest {
         }
     }
 
+    @Tag("long")
     @Test
     void acceptsManySimultaneousConnections() {
         List<TestNode> nodes = new ArrayList<>();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class QuicTransportTest {
 
     private static final Duration IDLE = Duration.ofMillis(700);
-    private static final Duration CONNECT = Duration.ofSeconds(2);
+    private static final Duration CONNECT = TestNode.PATIENCE;
 
     @Test
     void exchangesDatagramsWithSender() {
@@ -54,7 +54,7 @@ class QuicTransportTest {
     void deliversFramesInOrderOverOneConnection() {
         int count = 160;
         int size = 64 << 10;
-        var roomy = new QuicOptions.Limits(16 << 20, 16 << 20, 8, Duration.ofSeconds(30));
+        var roomy = new QuicOptions.Limits(16 << 20, 16 << 20, 8, TestNode.PATIENCE);
         try (TestNode a = TestNode.open(options -> options.withLimits(roomy));
                 TestNode b = TestNode.open(options -> options.withLimits(roomy))) {
             a.transport().sendFrame(b.address(), numbered(-1, 8));
@@ -109,7 +109,7 @@ class QuicTransportTest {
 
     @Test
     void dropsAndReportsFramesForSlowPeer() {
-        var tight = new QuicOptions.Limits(1 << 20, 64 << 10, 8, Duration.ofSeconds(30));
+        var tight = new QuicOptions.Limits(1 << 20, 64 << 10, 8, TestNode.PATIENCE);
         try (TestNode a = TestNode.open(options -> options.withLimits(tight));
                 TestNode b = TestNode.open()) {
             b.listener().onFrame = frame -> new CompletableFuture<>();

@@ -18,7 +18,6 @@ import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,10 +34,7 @@ final class RawClient implements AutoCloseable {
     final CompletableFuture<QuicConnectionCloseEvent> closed = new CompletableFuture<>();
 
     RawClient(InetSocketAddress to, @Nullable NodeIdentity identity, String protocol) throws Exception {
-        this(to, identity, protocol, Duration.ofSeconds(5));
-    }
 
-    RawClient(InetSocketAddress to, @Nullable NodeIdentity identity, String protocol, Duration idle) throws Exception {
         QuicSslContextBuilder tls = QuicSslContextBuilder.forClient()
                 .trustManager(InsecureTrustManagerFactory.INSTANCE)
                 .applicationProtocols(protocol);
@@ -50,7 +46,7 @@ final class RawClient implements AutoCloseable {
                 .channel(NioDatagramChannel.class)
                 .handler(new QuicClientCodecBuilder()
                         .sslContext(tls.build())
-                        .maxIdleTimeout(idle.toMillis(), TimeUnit.MILLISECONDS)
+                        .maxIdleTimeout(TestNode.NEVER_IDLE.toMillis(), TimeUnit.MILLISECONDS)
                         .initialMaxData(1 << 20)
                         .initialMaxStreamDataUnidirectional(1 << 20)
                         .initialMaxStreamsUnidirectional(1)
@@ -92,6 +88,7 @@ final class RawClient implements AutoCloseable {
 
     @Override
     public void close() {
+        connection.close().awaitUninterruptibly(); // otherwise the node waits for this client when it closes
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RefusalTest {
@@ -106,6 +107,7 @@ class RefusalTest {
         }
     }
 
+    @Tag("long")
     @Test
     void refusesClientWithOtherProtocol() {
         NodeIdentity member = ONE.issue(new ActorId(UUID.randomUUID()), Instant.now());
@@ -198,8 +200,7 @@ class RefusalTest {
     @Test
     void closesLinkWithoutGreeting() throws Exception {
         NodeIdentity identity = TestNode.DEVELOPMENT.issue(new ActorId(UUID.randomUUID()), Instant.now());
-        try (TestNode b =
-                        TestNode.open(options -> options.withTimeouts(Duration.ofSeconds(5), Duration.ofMillis(300)));
+        try (TestNode b = TestNode.open(options -> options.withTimeouts(TestNode.NEVER_IDLE, Duration.ofMillis(300)));
                 RawClient client = new RawClient(b.address(), identity, QuicContexts.PROTOCOL)) {
             assertThat(client.closed.get(2, TimeUnit.MINUTES).error()).isEqualTo(ErrorCode.TIMEOUT.code());
         }

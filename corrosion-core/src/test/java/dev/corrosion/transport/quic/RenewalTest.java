@@ -80,6 +80,7 @@ class RenewalTest {
         return numbers;
     }
 
+    @Tag("long")
     @Test
     void completesExchangeOnOldLink() {
         try (TestNode a = TestNode.open();

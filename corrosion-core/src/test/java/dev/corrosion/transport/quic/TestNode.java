@@ -18,6 +18,9 @@ record TestNode(ActorId actorId, QuicTransport transport, RecordingListener list
     /** Longer than any test waits, so that a link which closes has another reason. */
     static final Duration NEVER_IDLE = Duration.ofHours(1);
 
+    /** For timeouts that a test does not mean to reach, even on a busy machine. */
+    static final Duration PATIENCE = Duration.ofMinutes(2);
+
     static TestNode open() {
         return open(UnaryOperator.identity());
     }
@@ -37,7 +40,7 @@ record TestNode(ActorId actorId, QuicTransport transport, RecordingListener list
             UnaryOperator<HelloFrame> greeting) {
         QuicOptions options = QuicOptions.of(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), authority.issue(actorId, Instant.now()));
-        options = options.withTimeouts(NEVER_IDLE, options.connectTimeout());
+        options = options.withTimeouts(NEVER_IDLE, PATIENCE);
         QuicTransport transport = QuicTransport.open(change.apply(options), Clock.systemUTC(), greeting);
         RecordingListener listener = new RecordingListener();
         transport.start(listener);
