@@ -46,10 +46,6 @@ public final class Region {
         this.hashCode = members.hashCode();
     }
 
-    public String name() {
-        return name;
-    }
-
     public List<BroadcastPeer> members() {
         return members;
     }

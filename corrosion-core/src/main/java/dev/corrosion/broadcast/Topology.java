@@ -80,10 +80,6 @@ public final class Topology {
         return new Region(name, members, options.relays(), options.fanOut());
     }
 
-    int size() {
-        return size;
-    }
-
     /** Returns whether origins send to all members directly. */
     boolean isDirect() {
         return size <= options.directMembers();

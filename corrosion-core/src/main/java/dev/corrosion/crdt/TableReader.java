@@ -4,8 +4,6 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -111,47 +109,32 @@ public final class TableReader {
     public static Map<String, List<Column>> columnsByTable(Connection connection, @Nullable String table)
             throws SQLException {
         Map<String, List<Column>> columns = new HashMap<>();
-        try (PreparedStatement select = connection.prepareStatement(
-                "SELECT c.name, c.pk, c.\"notnull\", c.type, t.strict, NOT t.wr, c.dflt_value, t.name"
-                        + " FROM pragma_table_list(?1) t CROSS JOIN pragma_table_xinfo(t.name) c"
-                        + " WHERE t.schema = 'main' AND t.type = 'table' AND c.hidden = 0"
-                        + " AND (?1 IS NOT NULL OR t.name IN (SELECT name FROM __corrosion_table))"
-                        + " ORDER BY t.name, c.cid")) {
-            select.setString(1, table);
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    String affinity =
-                            Affinity.of(rows.getString(4), rows.getBoolean(5)).name();
-                    boolean mayBeRowid = rows.getBoolean(6) && rows.getString(4).equalsIgnoreCase("INTEGER");
-                    columns.computeIfAbsent(rows.getString(8), name -> new ArrayList<>())
-                            .add(new Column(
-                                    rows.getString(1),
-                                    rows.getInt(2),
-                                    rows.getInt(3) == 0,
-                                    affinity,
-                                    mayBeRowid,
-                                    rows.getString(7)));
-                }
-            }
-        }
+        String select = "SELECT c.name, c.pk, c.\"notnull\", c.type, t.strict, NOT t.wr, c.dflt_value, t.name"
+                + " FROM pragma_table_list(?1) t CROSS JOIN pragma_table_xinfo(t.name) c"
+                + " WHERE t.schema = 'main' AND t.type = 'table' AND c.hidden = 0"
+                + " AND (?1 IS NOT NULL OR t.name IN (SELECT name FROM __corrosion_table))"
+                + " ORDER BY t.name, c.cid";
+        PlainSql.Action add = rows -> {
+            String affinity = Affinity.of(rows.getString(4), rows.getBoolean(5)).name();
+            boolean mayBeRowid = rows.getBoolean(6) && rows.getString(4).equalsIgnoreCase("INTEGER");
+            columns.computeIfAbsent(rows.getString(8), name -> new ArrayList<>())
+                    .add(new Column(
+                            rows.getString(1),
+                            rows.getInt(2),
+                            rows.getInt(3) == 0,
+                            affinity,
+                            mayBeRowid,
+                            rows.getString(7)));
+        };
+        PlainSql.forEach(connection, select, add, table);
         return columns;
     }
 
     private static List<Integer> numbers(Connection connection, long table, List<String> columns) throws SQLException {
         Map<String, Integer> known = new HashMap<>();
-        int next = 0;
-        try (PreparedStatement select =
-                connection.prepareStatement("SELECT name, id FROM __corrosion_column WHERE tbl = ?")) {
-            select.setLong(1, table);
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    next = Math.max(next, rows.getInt(2) + 1);
-                    if (rows.getString(1) != null) {
-                        known.put(rows.getString(1), rows.getInt(2));
-                    }
-                }
-            }
-        }
+        String select = "SELECT name, id FROM __corrosion_column WHERE tbl = ? AND name IS NOT NULL";
+        PlainSql.forEach(connection, select, row -> known.put(row.getString(1), row.getInt(2)), table);
+        int next = (int) PlainSql.number(connection, "SELECT max(id) + 1 FROM __corrosion_column WHERE tbl = ?", table);
         List<Integer> ids = new ArrayList<>();
         for (String column : columns) {
             Integer id = known.remove(column);

@@ -5,7 +5,6 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,12 +64,11 @@ public final class Ledger {
 
     /** Creates missing tables. */
     public static void createTables(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.executeUpdate("CREATE TABLE IF NOT EXISTS __corrosion_heads"
-                    + "(actor BLOB PRIMARY KEY, head INTEGER NOT NULL) WITHOUT ROWID");
-            statement.executeUpdate("CREATE TABLE IF NOT EXISTS __corrosion_gaps"
-                    + "(actor BLOB, first INTEGER, last INTEGER NOT NULL, PRIMARY KEY (actor, first)) WITHOUT ROWID");
-        }
+        String heads = "CREATE TABLE IF NOT EXISTS __corrosion_heads"
+                + "(actor BLOB PRIMARY KEY, head INTEGER NOT NULL) WITHOUT ROWID";
+        String gaps = "CREATE TABLE IF NOT EXISTS __corrosion_gaps"
+                + "(actor BLOB, first INTEGER, last INTEGER NOT NULL, PRIMARY KEY (actor, first)) WITHOUT ROWID";
+        PlainSql.execute(connection, List.of(heads, gaps));
     }
 
     /**

@@ -2,7 +2,6 @@ package dev.corrosion.ledger;
 
 import dev.corrosion.ActorId;
 import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -29,13 +28,6 @@ public final class LedgerDigest {
     private LedgerDigest(Fingerprint whole, long[] sums) {
         this.whole = whole;
         this.sums = sums;
-    }
-
-    /** Returns the digest of a set of actors. */
-    public static LedgerDigest of(Map<ActorId, ActorVersions> holds) {
-        Sums sums = new Sums();
-        holds.forEach(sums::add);
-        return sums.digest();
     }
 
     /** Returns the sum over all actors. */

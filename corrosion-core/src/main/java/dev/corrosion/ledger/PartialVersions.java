@@ -62,9 +62,7 @@ public final class PartialVersions {
         long covered = -1;
         try (PreparedStatement select = connection.prepareStatement(
                 "SELECT from_seq, to_seq, last FROM __corrosion_partial" + KEY + " ORDER BY from_seq, to_seq")) {
-            select.setBytes(1, actor.bytes());
-            select.setLong(2, version);
-            try (ResultSet rows = select.executeQuery()) {
+            try (ResultSet rows = PlainSql.bind(select, actor.bytes(), version).executeQuery()) {
                 while (rows.next()) {
                     if (rows.getLong(1) > covered + 1) {
                         return false;

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,10 +133,7 @@ public final class QueryEngine {
     }
 
     long schemaVersion(Connection connection) throws SQLException {
-        try (ResultSet row = statements.get(connection, "PRAGMA schema_version").executeQuery()) {
-            row.next();
-            return row.getLong(1);
-        }
+        return Objects.requireNonNull(statements.of(connection).number("PRAGMA schema_version"));
     }
 
     /** Returns the values as SQLite stores them: an Integer becomes a Long, a time its text. */

@@ -166,9 +166,7 @@ final class SchemaReader {
         PlainSql.execute(scratch, statement.sql());
         try (PreparedStatement select = scratch.prepareStatement(
                 "SELECT name, tbl_name, sql FROM sqlite_schema WHERE rowid > ? AND type = ? AND sql IS NOT NULL")) {
-            select.setLong(1, before);
-            select.setString(2, type);
-            try (ResultSet row = select.executeQuery()) {
+            try (ResultSet row = PlainSql.bind(select, before, type).executeQuery()) {
                 if (!row.next()) {
                     throw statement.refused("the statement declares nothing: the object is already declared, or TEMP");
                 }

@@ -28,13 +28,6 @@ public final class DatabaseBackup {
 
     private DatabaseBackup() {}
 
-    /** Writes a copy of a database that is in use, like {@link Database#copy}. */
-    public static void copy(Path database, Path target) throws SQLException {
-        try (Connection connection = openForCopy(database)) {
-            copy(connection, target, CopyProgress.NONE, 0);
-        }
-    }
-
     /** Opens a connection and reads from it, so that all files are open. */
     static Connection openForCopy(Path database) {
         SQLiteConfig config = new SQLiteConfig();

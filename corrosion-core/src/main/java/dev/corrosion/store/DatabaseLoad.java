@@ -24,10 +24,4 @@ public record DatabaseLoad(
         int appliedWaiting,
         int maintenanceWaiting,
         int maxMaintenanceWaiting,
-        Optional<String> diskError) {
-
-    /** Returns the load of a database without queues. */
-    public static DatabaseLoad idle(long fileBytes, long walBytes) {
-        return new DatabaseLoad(fileBytes, walBytes, 0, 0, 0, 0, 0, 0, Optional.empty());
-    }
-}
+        Optional<String> diskError) {}

@@ -35,20 +35,6 @@ public final class Statements {
     public record Executed(long rows, List<Row> returned) {}
 
     /**
-     * Runs a statement that writes.
-     *
-     * @return number of rows inserted, updated or deleted
-     * @throws CorrosionException if it is another statement, or its parameters do not match
-     */
-    public static long execute(Connection connection, Statement statement) throws SQLException {
-        ParsedStatement parsed = ParsedStatement.parse(statement).withUuidForms();
-        parsed.requireWrite();
-        try (PreparedStatement prepared = connection.prepareStatement(parsed.sql())) {
-            return execute(prepared, parsed, MAX_RETURNED_ROWS).rows();
-        }
-    }
-
-    /**
      * Runs a statement that writes, and keeps it prepared: for a replicated table, preparing takes longer than running.
      *
      * @param maxReturned maximum number of rows that RETURNING may return

@@ -5,7 +5,6 @@ package dev.corrosion.subscription;
  *
  * @param queries queries kept up to date, including idle ones
  * @param subscribers number of subscribers
- * @param maxSubscribers their limit
  * @param commits commits that have not been processed
  * @param maxCommits their limit
  * @param journalBytes size of the journal with its WAL; 0 if there is none
@@ -15,7 +14,6 @@ package dev.corrosion.subscription;
 public record SubscriptionLoad(
         int queries,
         int subscribers,
-        int maxSubscribers,
         int commits,
         int maxCommits,
         long journalBytes,

@@ -268,7 +268,6 @@ public final class Subscriptions implements AutoCloseable {
         return new SubscriptionLoad(
                 queries.size(),
                 all.size(),
-                limits.subscribers(),
                 feed.waiting(),
                 ChangeFeed.MAX_WAITING,
                 journal == null ? 0 : journal.fileBytes(),

@@ -114,9 +114,7 @@ final class TableUpdates {
                 .collect(Collectors.joining(" AND "));
         PreparedStatement select =
                 statements.get("SELECT 1 FROM " + SqlNames.quote(table.name()) + " WHERE " + condition);
-        for (int i = 0; i < key.size(); i++) {
-            SqlValues.bind(select, i + 1, key.get(i));
-        }
+        SqlValues.bindAll(select, 1, key);
         try (ResultSet row = select.executeQuery()) {
             return row.next();
         }

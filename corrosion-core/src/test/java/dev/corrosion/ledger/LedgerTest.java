@@ -92,7 +92,9 @@ class LedgerTest {
     }
 
     private static void requireDigest(Ledger ledger) {
-        LedgerDigest fresh = LedgerDigest.of(ledger.snapshot());
+        LedgerDigest.Sums sums = new LedgerDigest.Sums();
+        ledger.snapshot().forEach(sums::add);
+        LedgerDigest fresh = sums.digest();
         assertThat(ledger.state().digest().whole()).isEqualTo(fresh.whole());
         assertThat(ledger.state().digest().buckets(LedgerDigest.MAX_BITS))
                 .isEqualTo(fresh.buckets(LedgerDigest.MAX_BITS));

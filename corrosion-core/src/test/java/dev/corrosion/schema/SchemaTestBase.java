@@ -7,10 +7,11 @@ import dev.corrosion.SchemaException;
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.Statement;
 import dev.corrosion.crdt.Change;
-import dev.corrosion.crdt.replica.ChangeReader;
+import dev.corrosion.crdt.replica.AllChanges;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.Statements;
+import dev.corrosion.store.UserWrite;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ class SchemaTestBase {
         database.write(c -> {
                     replica.recorder().begin("7");
                     for (String sql : statements) {
-                        Statements.execute(c, Statement.of(sql));
+                        UserWrite.execute(c, Statement.of(sql));
                     }
                     return replica.recorder().finish();
                 })
@@ -121,6 +122,6 @@ class SchemaTestBase {
     }
 
     List<Change> changes() {
-        return database.read(c -> ChangeReader.all(c, replica.tables()));
+        return database.read(c -> AllChanges.of(c, replica.tables()));
     }
 }

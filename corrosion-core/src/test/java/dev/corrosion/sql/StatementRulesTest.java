@@ -7,6 +7,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.store.Statements;
+import dev.corrosion.store.UserWrite;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -81,7 +82,7 @@ class StatementRulesTest {
                 "EXPLAIN DELETE FROM t"
             })
     void rejectedAsWrite(String sql) throws SQLException {
-        assertThatThrownBy(() -> Statements.execute(connection, Statement.of(sql)))
+        assertThatThrownBy(() -> UserWrite.execute(connection, Statement.of(sql)))
                 .isInstanceOf(CorrosionException.class);
         assertUnchanged();
     }
@@ -152,7 +153,7 @@ class StatementRulesTest {
 
     @Test
     void rejectsUnpairedSurrogatesInParameters() {
-        assertThatThrownBy(() -> Statements.execute(
+        assertThatThrownBy(() -> UserWrite.execute(
                         connection, Statement.of("INSERT INTO t VALUES (3, ?)", "cut \uD83D\uDE00".substring(0, 5))))
                 .hasMessageContaining("parameter 1: the text has an unpaired surrogate at position 5");
     }

@@ -58,7 +58,7 @@ class BackupChecksumTest {
         Path copy = backup.resolveSibling("copy.db");
 
         assertThat(DatabaseBackup.verify(backup, CopyProgress.NONE)).isEmpty();
-        DatabaseBackup.copy(backup, copy);
+        TestDatabase.copyFile(backup, copy);
 
         assertThat(BackupChecksum.matches(backup)).isTrue();
         assertThat(BackupChecksum.isPresent(copy)).isFalse();

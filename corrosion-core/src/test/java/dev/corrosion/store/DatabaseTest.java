@@ -275,7 +275,7 @@ class DatabaseTest {
     void rejectsRowsAboveTheSizeLimit() {
         try (Database database = open()) {
             assertThatThrownBy(() -> database.write(
-                                    c -> Statements.execute(c, Statement.of("INSERT INTO t VALUES (?)", (Object)
+                                    c -> UserWrite.execute(c, Statement.of("INSERT INTO t VALUES (?)", (Object)
                                             new byte[Database.MAX_ROW_BYTES + 1])))
                             .join())
                     .hasMessageContaining("too big");

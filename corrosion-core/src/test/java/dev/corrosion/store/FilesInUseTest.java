@@ -149,7 +149,7 @@ class FilesInUseTest {
         try (TestDatabase test = new TestDatabase(file)) {
             test.database.write(test.insert(1)).join();
             Path backup = directory.resolve("backup");
-            DatabaseBackup.copy(file, backup);
+            TestDatabase.copyFile(file, backup);
             test.database.write(test.insert(2)).join();
 
             Files.move(backup, file, StandardCopyOption.REPLACE_EXISTING);
@@ -208,7 +208,7 @@ class FilesInUseTest {
                 test.database.write(test.insert(1)).join();
             }
             if (bySqlite) {
-                DatabaseBackup.copy(file, backup);
+                TestDatabase.copyFile(file, backup);
             } else {
                 Files.copy(file, backup);
             }

@@ -109,7 +109,7 @@ public final class SimulatedDatabase implements Database {
 
     @Override
     public DatabaseLoad load() {
-        return DatabaseLoad.idle(0, walBytes());
+        return new DatabaseLoad(0, walBytes(), 0, 0, 0, 0, 0, 0, Optional.empty());
     }
 
     @Override

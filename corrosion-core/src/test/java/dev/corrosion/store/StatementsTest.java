@@ -56,17 +56,17 @@ class StatementsTest {
     @Test
     void findsRowsByUuidInEitherForm() throws SQLException {
         UUID id = UUID.fromString("00112233-4455-6677-8899-aabbccddeeff");
-        Statements.execute(connection, Statement.of("INSERT INTO t VALUES (?, 'text')", id));
-        Statements.execute(
+        UserWrite.execute(connection, Statement.of("INSERT INTO t VALUES (?, 'text')", id));
+        UserWrite.execute(
                 connection,
                 Statement.of("INSERT INTO t VALUES (unhex(?), 'bytes')", "00112233445566778899aabbccddeeff"));
         assertThat(Statements.query(connection, Statement.of("SELECT b FROM t WHERE a = ? ORDER BY b", id)))
                 .extracting(row -> row.get(0))
                 .containsExactly("bytes", "text");
-        assertThat(Statements.execute(
+        assertThat(UserWrite.execute(
                         connection, Statement.of("UPDATE t SET b = 'found' WHERE a = :id", Map.of("id", id))))
                 .isEqualTo(2);
-        assertThat(Statements.execute(connection, Statement.of("UPDATE t SET a = ?", id)))
+        assertThat(UserWrite.execute(connection, Statement.of("UPDATE t SET a = ?", id)))
                 .isEqualTo(2);
         assertThat(Statements.query(connection, Statement.of("SELECT typeof(a) FROM t")))
                 .extracting(row -> row.get(0))
@@ -173,7 +173,7 @@ class StatementsTest {
     }
 
     private long execute(String sql) throws SQLException {
-        return Statements.execute(connection, Statement.of(sql));
+        return UserWrite.execute(connection, Statement.of(sql));
     }
 
     @ParameterizedTest

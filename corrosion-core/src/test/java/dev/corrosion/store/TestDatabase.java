@@ -125,4 +125,11 @@ final class TestDatabase implements AutoCloseable, ConnectionSetup {
     public void close() {
         database.close();
     }
+
+    /** Copies a database file through a connection of its own. */
+    static void copyFile(Path database, Path target) throws SQLException {
+        try (Connection connection = DatabaseBackup.openForCopy(database)) {
+            DatabaseBackup.copy(connection, target, CopyProgress.NONE, 0);
+        }
+    }
 }

@@ -136,25 +136,6 @@ public final class ChangeReader implements AutoCloseable {
                 + " AND version BETWEEN ? AND ? ORDER BY version LIMIT 1";
     }
 
-    /** Returns all surviving changes, for tests and diagnostics. Needs memory for all of them. */
-    public static List<Change> all(Connection connection, Collection<ReplicatedTable> tables) throws SQLException {
-        List<Change> changes = new ArrayList<>();
-        try (ChangeReader reader = of(connection, tables)) {
-            for (ActorId site : reader.actors()) {
-                for (long version = reader.nextSurviving(site, 0, Long.MAX_VALUE); version != 0; ) {
-                    changes.addAll(
-                            reader.read(site, version, 0, Integer.MAX_VALUE).changes());
-                    version = reader.nextSurviving(site, version + 1, Long.MAX_VALUE);
-                }
-            }
-        }
-        return changes;
-    }
-
-    private List<ActorId> actors() throws SQLException {
-        return statements.list("SELECT actor FROM __corrosion_actor ORDER BY id", row -> ActorId.of(row.getBytes(1)));
-    }
-
     private static boolean sameSeq(List<Change> changes, Change next) {
         return changes.get(changes.size() - 1).seq() == next.seq();
     }

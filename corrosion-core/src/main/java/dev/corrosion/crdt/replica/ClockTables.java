@@ -10,6 +10,7 @@ import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -127,31 +128,25 @@ public final class ClockTables {
 
     /** Returns the key columns with a prefix such as {@code c.} */
     String keys(String prefix) {
-        return IntStream.range(0, table.key().size())
-                .mapToObj(i -> prefix + key(i))
-                .collect(Collectors.joining(", "));
+        return eachKey(", ", i -> prefix + key(i));
     }
 
     /** Returns the condition that a clock record and a user row have the same key: {@code r.k0 = NEW."id" AND ...}. */
     String sameKey(String prefix, String userPrefix) {
-        return IntStream.range(0, table.key().size())
-                .mapToObj(i -> prefix + key(i) + " = " + userPrefix
-                        + SqlNames.quote(table.key().get(i)))
-                .collect(Collectors.joining(" AND "));
+        return eachKey(
+                " AND ",
+                i -> prefix + key(i) + " = " + userPrefix
+                        + SqlNames.quote(table.key().get(i)));
     }
 
     /** Returns the condition that two clock records have the same key. */
     String sameKeys(String prefix, String other) {
-        return IntStream.range(0, table.key().size())
-                .mapToObj(i -> prefix + key(i) + " = " + other + key(i))
-                .collect(Collectors.joining(" AND "));
+        return eachKey(" AND ", i -> prefix + key(i) + " = " + other + key(i));
     }
 
     /** Returns the condition that a clock record has the key given by parameters. */
     String isKey(String prefix) {
-        return IntStream.range(0, table.key().size())
-                .mapToObj(i -> prefix + key(i) + " = ?")
-                .collect(Collectors.joining(" AND "));
+        return eachKey(" AND ", i -> prefix + key(i) + " = ?");
     }
 
     /**
@@ -187,5 +182,9 @@ public final class ClockTables {
     static void drop(Connection connection, long table) throws SQLException {
         PlainSql.execute(connection, "DROP TABLE IF EXISTS " + cells(table));
         PlainSql.execute(connection, "DROP TABLE IF EXISTS " + rows(table));
+    }
+
+    private String eachKey(String separator, IntFunction<String> part) {
+        return IntStream.range(0, table.key().size()).mapToObj(part).collect(Collectors.joining(separator));
     }
 }

@@ -74,10 +74,9 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
     /**
      * Turns a copy of another node's database into the database of an actor that may already occur in it.
      *
-     * @param version last version of the actor
      * @return the previous owner, and which of its versions the copy contains
      */
-    static PreviousIdentity assume(Connection connection, ActorId actor, long version) throws SQLException {
+    static PreviousIdentity assume(Connection connection, ActorId actor) throws SQLException {
         Long self = InternalTables.meta(connection, SELF);
         if (self == null) {
             throw new SQLException("the database has no identity");
@@ -91,7 +90,7 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
                         + PREVIOUS_VERSION + "')");
         long number = PlainSql.number(connection, "SELECT id FROM __corrosion_actor WHERE actor = ?", actor.bytes());
         InternalTables.putMeta(connection, SELF, number);
-        InternalTables.putMeta(connection, VERSION, version);
+        InternalTables.putMeta(connection, VERSION, 0);
         return previous;
     }
 

@@ -4,7 +4,6 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,17 +38,13 @@ final class InternalTables {
 
     /** Creates missing tables, inside the caller's transaction. */
     static void prepare(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            for (String sql : CREATE) {
-                statement.execute(sql);
-            }
-            statement.execute(IncompleteRows.CREATE);
-            for (String sql : DeferredChanges.create()) {
-                statement.execute(sql);
-            }
-            statement.execute("INSERT INTO __corrosion_meta (name, value) VALUES ('format', " + FORMAT
-                    + "), ('version', 0) ON CONFLICT DO NOTHING");
-        }
+        PlainSql.execute(connection, CREATE);
+        PlainSql.execute(connection, IncompleteRows.CREATE);
+        PlainSql.execute(connection, DeferredChanges.create());
+        PlainSql.execute(
+                connection,
+                "INSERT INTO __corrosion_meta (name, value) VALUES ('format', " + FORMAT
+                        + "), ('version', 0) ON CONFLICT DO NOTHING");
         Long format = meta(connection, "format");
         if (format == null || format != FORMAT) {
             throw new CorrosionException("the database has format " + format + " of the replication state, this is"

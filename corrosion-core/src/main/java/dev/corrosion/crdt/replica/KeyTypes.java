@@ -3,10 +3,7 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.store.PreparedStatements;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -22,19 +19,12 @@ final class KeyTypes {
     /** Stands for an affinity if the key is the rowid. */
     private static final String ROWID = "ROWID";
 
-    private final List<String> affinities = new ArrayList<>();
+    private final List<String> affinities;
 
     KeyTypes(PreparedStatements statements, ReplicatedTable table) throws SQLException {
-        PreparedStatement select =
-                statements.get("SELECT iif(EXISTS (SELECT 1 FROM pragma_index_list(?) WHERE origin = 'pk'), type, '"
-                        + ROWID + "') FROM pragma_table_info(?) WHERE pk > 0 ORDER BY pk");
-        select.setString(1, table.name());
-        select.setString(2, ClockTables.rows(table.id()));
-        try (ResultSet rows = select.executeQuery()) {
-            while (rows.next()) {
-                affinities.add(rows.getString(1));
-            }
-        }
+        String select = "SELECT iif(EXISTS (SELECT 1 FROM pragma_index_list(?) WHERE origin = 'pk'), type, '" + ROWID
+                + "') FROM pragma_table_info(?) WHERE pk > 0 ORDER BY pk";
+        affinities = statements.list(select, row -> row.getString(1), table.name(), ClockTables.rows(table.id()));
     }
 
     /** Returns whether this is a valid key of a table with other key columns. */

@@ -83,7 +83,7 @@ public final class OwnActor {
      * @return the previous owner, and up to which of its versions the copy contains everything
      */
     public static PreviousIdentity assume(Connection copy, ActorId actor) throws SQLException {
-        return Identity.assume(copy, actor, 0);
+        return Identity.assume(copy, actor);
     }
 
     /** Marks all versions up to this one as used, inside the caller's transaction. Only {@link Replica#offline}. */

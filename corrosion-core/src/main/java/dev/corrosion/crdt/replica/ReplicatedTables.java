@@ -11,10 +11,7 @@ import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -174,13 +171,11 @@ final class ReplicatedTables {
     /** Removes a table. */
     void remove(Connection connection, String table) throws SQLException {
         ReplicatedTable gone = get(table);
-        try (Statement statement = connection.createStatement()) {
-            for (String trigger : presentTriggers(connection, gone).keySet()) {
-                statement.execute("DROP TRIGGER " + quote(trigger));
-            }
-            statement.execute("DELETE FROM __corrosion_column WHERE tbl = " + gone.id());
-            statement.execute("DELETE FROM __corrosion_table WHERE id = " + gone.id());
+        for (String trigger : presentTriggers(connection, gone).keySet()) {
+            PlainSql.execute(connection, "DROP TRIGGER " + quote(trigger));
         }
+        PlainSql.execute(connection, "DELETE FROM __corrosion_column WHERE tbl = " + gone.id());
+        PlainSql.execute(connection, "DELETE FROM __corrosion_table WHERE id = " + gone.id());
         ClockTables.drop(connection, gone.id());
         InternalTables.putMeta(connection, LAST_REMOVED, Math.max(gone.id(), lastRemoved(connection)));
         Map<String, ReplicatedTable> changed = new LinkedHashMap<>(current);
@@ -229,14 +224,10 @@ final class ReplicatedTables {
         if (wanted.equals(present)) {
             return;
         }
-        try (Statement statement = connection.createStatement()) {
-            for (String trigger : present.keySet()) {
-                statement.execute("DROP TRIGGER " + quote(trigger));
-            }
-            for (String sql : wanted.values()) {
-                statement.execute(sql);
-            }
+        for (String trigger : present.keySet()) {
+            PlainSql.execute(connection, "DROP TRIGGER " + quote(trigger));
         }
+        PlainSql.execute(connection, wanted.values());
     }
 
     private static Map<String, String> presentTriggers(Connection connection, ReplicatedTable table)
@@ -252,17 +243,11 @@ final class ReplicatedTables {
     private static Map<String, Map<String, String>> triggersByTable(Connection connection, @Nullable String table)
             throws SQLException {
         Map<String, Map<String, String>> triggers = new HashMap<>();
-        try (PreparedStatement select = connection.prepareStatement("SELECT tbl_name, name, sql FROM sqlite_schema"
-                + " WHERE type = 'trigger' AND tbl_name = coalesce(?, tbl_name) AND name LIKE ? ESCAPE '\\'")) {
-            select.setString(1, table);
-            select.setString(2, InternalTables.PREFIX.replace("_", "\\_") + "%");
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    triggers.computeIfAbsent(rows.getString(1), name -> new LinkedHashMap<>())
-                            .put(rows.getString(2), Objects.requireNonNullElse(rows.getString(3), ""));
-                }
-            }
-        }
+        String select = "SELECT tbl_name, name, sql FROM sqlite_schema"
+                + " WHERE type = 'trigger' AND tbl_name = coalesce(?, tbl_name) AND name LIKE ? ESCAPE '\\'";
+        PlainSql.Action add = row -> triggers.computeIfAbsent(row.getString(1), name -> new LinkedHashMap<>())
+                .put(row.getString(2), Objects.requireNonNullElse(row.getString(3), ""));
+        PlainSql.forEach(connection, select, add, table, InternalTables.PREFIX.replace("_", "\\_") + "%");
         return triggers;
     }
 

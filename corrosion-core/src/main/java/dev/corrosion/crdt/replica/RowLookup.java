@@ -217,9 +217,7 @@ public final class RowLookup implements AutoCloseable {
 
     private PreparedStatement bound(String sql, List<@Nullable Object> parameters) throws SQLException {
         PreparedStatement statement = statements.get(sql);
-        for (int i = 0; i < parameters.size(); i++) {
-            SqlValues.bind(statement, i + 1, parameters.get(i));
-        }
+        SqlValues.bindAll(statement, 1, parameters);
         return statement;
     }
 

@@ -87,20 +87,12 @@ final class TableChanges {
 
     /** Selects the stamps of rows. A stamp may apply to cells with many seqs, and to the seq before it. */
     ResultSet rows(long actor, long version, long fromSeq) throws SQLException {
-        return select(selectRows, actor, version, fromSeq - Math.max(0, clock.width() - 1));
+        return statements.query(selectRows, actor, version, fromSeq - Math.max(0, clock.width() - 1));
     }
 
     /** Selects the records of single cells. */
     ResultSet cells(long actor, long version, long fromSeq) throws SQLException {
-        return select(selectCells, actor, version, fromSeq);
-    }
-
-    private ResultSet select(String sql, long actor, long version, long fromSeq) throws SQLException {
-        PreparedStatement select = statements.get(sql);
-        select.setLong(1, actor);
-        select.setLong(2, version);
-        select.setLong(3, fromSeq);
-        return select.executeQuery();
+        return statements.query(selectCells, actor, version, fromSeq);
     }
 
     /** Returns an upper bound for the changes of a version, without reading them. */
@@ -108,7 +100,8 @@ final class TableChanges {
         String of = " WHERE actor = ?1 AND version = ?2)";
         String sql = "SELECT (SELECT total(iif(n = 0, 1, ?3 + (cl > 1))) FROM " + clock.rows() + of
                 + " + (SELECT count(*) FROM " + clock.cells() + of;
-        try (ResultSet row = select(sql, actor, version, table.columns().size())) {
+        try (ResultSet row =
+                statements.query(sql, actor, version, table.columns().size())) {
             row.next();
             return row.getLong(1);
         }
@@ -168,7 +161,7 @@ final class TableChanges {
     }
 
     private byte[] key(ResultSet row) throws SQLException {
-        return PackedKey.pack(TouchedRows.key(row, keyParts));
+        return PackedKey.pack(SqlValues.readAll(row, 1, keyParts));
     }
 
     private static Set<Integer> numbers(@Nullable String list) {

@@ -92,7 +92,7 @@ final class TombstoneScan {
                 String select = "SELECT cl, " + clock.keys() + own;
                 try (ResultSet row = statements.query(select, actor.getKey(), actor.getValue())) {
                     while (row.next()) {
-                        dropParked(table, key(row, 2, table.key().size()), row.getLong(1));
+                        dropParked(table, SqlValues.readAll(row, 2, table.key().size()), row.getLong(1));
                     }
                 }
             }
@@ -114,7 +114,7 @@ final class TombstoneScan {
                 if (version <= horizon.versions().getOrDefault(actors.actor(actor), 0L) && cl <= floor) {
                     found.add(new Found(actor, version, row.getLong(4)));
                     if (parked) {
-                        dropParked(table, key(row, 5, table.key().size()), cl);
+                        dropParked(table, SqlValues.readAll(row, 5, table.key().size()), cl);
                     }
                 }
             }
@@ -139,13 +139,5 @@ final class TombstoneScan {
     /** Deletes stored cells of unknown columns of a deleted row: without its tombstone they would bring it back. */
     private void dropParked(ReplicatedTable table, List<@Nullable Object> key, long cl) throws SQLException {
         parkedTombstones.dropRow(table.name(), PackedKey.pack(key), cl);
-    }
-
-    private static List<@Nullable Object> key(ResultSet row, int from, int parts) throws SQLException {
-        List<@Nullable Object> key = new ArrayList<>(parts);
-        for (int i = 0; i < parts; i++) {
-            key.add(SqlValues.read(row, from + i));
-        }
-        return key;
     }
 }

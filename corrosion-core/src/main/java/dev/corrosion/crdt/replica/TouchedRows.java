@@ -98,10 +98,10 @@ public final class TouchedRows {
         for (ReplicatedTable table : tables) {
             Queries known = queries.computeIfAbsent(table, Queries::of);
             int before = touched.size();
-            try (ResultSet rows = select(statements, known.rows(), number, first, last, limit)) {
+            try (ResultSet rows = statements.query(known.rows(), number, first, last, limit)) {
                 read(rows, table, null, touched);
             }
-            try (ResultSet cells = select(statements, known.cells(), number, first, last, limit)) {
+            try (ResultSet cells = statements.query(known.cells(), number, first, last, limit)) {
                 read(cells, table, known, touched);
             }
             if (touched.size() - before >= limit) {
@@ -128,7 +128,7 @@ public final class TouchedRows {
             throws SQLException {
         int width = table.key().size();
         while (records.next()) {
-            List<@Nullable Object> key = key(records, width);
+            List<@Nullable Object> key = SqlValues.readAll(records, 1, width);
             long version = records.getLong(width + 1);
             // A cell may have arrived before the change that created its row, and so have created the row.
             String column = cells == null || records.getBoolean(width + 3)
@@ -136,25 +136,6 @@ public final class TouchedRows {
                     : cells.columns().get(records.getInt(width + 2));
             touched.add(new Touched(table, key, column, version));
         }
-    }
-
-    private static ResultSet select(
-            PreparedStatements statements, String sql, long actor, long first, long last, int limit)
-            throws SQLException {
-        PreparedStatement select = statements.get(sql);
-        select.setLong(1, actor);
-        select.setLong(2, first);
-        select.setLong(3, last);
-        select.setInt(4, limit);
-        return select.executeQuery();
-    }
-
-    static List<@Nullable Object> key(ResultSet row, int width) throws SQLException {
-        List<@Nullable Object> key = new ArrayList<>(width);
-        for (int i = 1; i <= width; i++) {
-            key.add(SqlValues.read(row, i));
-        }
-        return key;
     }
 
     private @Nullable Long number(PreparedStatements statements, ActorId actor) throws SQLException {

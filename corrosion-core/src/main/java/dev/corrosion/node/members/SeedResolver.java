@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.internal.SeedRegistry;
+import dev.corrosion.internal.Threads;
 import dev.corrosion.protocol.MemberRecord;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -81,16 +82,15 @@ public final class SeedResolver implements AutoCloseable {
             return List.of();
         }
         List<InetAddress> found = new CopyOnWriteArrayList<>();
-        Thread lookUp = new Thread(
+        Thread lookUp = Threads.daemon(
+                "corrosion-seeds-first",
                 () -> seeds.forEach(seed -> {
                     try {
                         found.addAll(List.of(InetAddress.getAllByName(seed.host())));
                     } catch (UnknownHostException e) {
                         log.debug("Bootstrap name {} cannot be resolved", seed.host());
                     }
-                }),
-                "corrosion-seeds-first");
-        lookUp.setDaemon(true);
+                }));
         lookUp.start();
         try {
             lookUp.join(patience.toMillis());

@@ -9,12 +9,11 @@ import dev.corrosion.query.grammar.SQLiteParser.Primary_parameterContext;
 import dev.corrosion.query.grammar.SQLiteParser.Relation_signContext;
 import dev.corrosion.query.plan.Equality.Constant;
 import dev.corrosion.query.plan.Expressions.ResolvedColumn;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -134,11 +133,8 @@ final class Equalities {
         if (!negative && !(value instanceof Primary_literalContext)) {
             return Optional.empty();
         }
-        try (Statement statement = connection.createStatement();
-                ResultSet row =
-                        statement.executeQuery("SELECT " + parts.parsed().text(value))) {
-            row.next();
-            return Optional.of(new Constant(SqlValues.read(row, 1), 0));
-        }
+        String select = "SELECT " + parts.parsed().text(value);
+        return PlainSql.list(connection, select, row -> new Constant(SqlValues.read(row, 1), 0)).stream()
+                .findFirst();
     }
 }

@@ -17,12 +17,7 @@ record Program(List<Instruction> instructions) {
 
     /** Instruction of the program: "The SQLite Bytecode Engine". */
     record Instruction(
-            String opcode,
-            long p1,
-            long p2,
-            long p3,
-            @Nullable String p4,
-            long p5) {
+            String opcode, long p2, long p3, @Nullable String p4) {
         boolean is(String... opcodes) {
             for (String candidate : opcodes) {
                 if (opcode.equals(candidate)) {
@@ -49,12 +44,7 @@ record Program(List<Instruction> instructions) {
             while (rows.next()) {
                 meter.allocated(INSTRUCTION_BYTES);
                 instructions.add(new Instruction(
-                        rows.getString("opcode"),
-                        rows.getLong("p1"),
-                        rows.getLong("p2"),
-                        rows.getLong("p3"),
-                        rows.getString("p4"),
-                        rows.getLong("p5")));
+                        rows.getString("opcode"), rows.getLong("p2"), rows.getLong("p3"), rows.getString("p4")));
             }
         }
         return new Program(List.copyOf(instructions));

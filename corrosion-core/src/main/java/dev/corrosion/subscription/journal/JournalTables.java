@@ -7,6 +7,7 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.query.ResultRow;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.PreparedStatements;
@@ -77,35 +78,27 @@ public final class JournalTables implements ConnectionSetup {
 
     @Override
     public void configure(Connection connection) throws SQLException {
-        try (java.sql.Statement statement = connection.createStatement()) {
-            statement.execute("BEGIN IMMEDIATE");
-            if (!isOurs(statement)) {
-                for (String table : List.of("owner", "query", "row", "change")) {
-                    statement.execute("DROP TABLE IF EXISTS " + table);
-                }
-                for (String create : CREATE) {
-                    statement.execute(create);
-                }
-                statement.execute("INSERT INTO owner VALUES (x'"
-                        + owner.value().toString().replace("-", "") + "')");
-                statement.execute("PRAGMA user_version = " + FORMAT);
+        PlainSql.execute(connection, "BEGIN IMMEDIATE");
+        if (!isOurs(connection)) {
+            for (String table : List.of("owner", "query", "row", "change")) {
+                PlainSql.execute(connection, "DROP TABLE IF EXISTS " + table);
             }
-            // the retention time does not run while the node is stopped
-            statement.execute("UPDATE query SET used = " + now);
-            statement.execute("COMMIT");
+            PlainSql.execute(connection, List.of(CREATE));
+            PlainSql.execute(
+                    connection,
+                    "INSERT INTO owner VALUES (x'" + owner.value().toString().replace("-", "") + "')");
+            PlainSql.execute(connection, "PRAGMA user_version = " + FORMAT);
         }
+        // the retention time does not run while the node is stopped
+        PlainSql.execute(connection, "UPDATE query SET used = " + now);
+        PlainSql.execute(connection, "COMMIT");
         statements = new PreparedStatements(connection);
     }
 
-    private boolean isOurs(java.sql.Statement statement) throws SQLException {
-        try (ResultSet format = statement.executeQuery("PRAGMA user_version")) {
-            if (!format.next() || format.getInt(1) != FORMAT) {
-                return false;
-            }
-        }
-        try (ResultSet known = statement.executeQuery("SELECT actor FROM owner")) {
-            return known.next() && ActorId.of(known.getBytes(1)).equals(owner);
-        }
+    private boolean isOurs(Connection connection) throws SQLException {
+        return PlainSql.number(connection, "PRAGMA user_version") == FORMAT
+                && PlainSql.list(connection, "SELECT actor FROM owner", row -> ActorId.of(row.getBytes(1)))
+                        .contains(owner);
     }
 
     private PreparedStatement prepare(String sql, @Nullable Object... values) throws SQLException {

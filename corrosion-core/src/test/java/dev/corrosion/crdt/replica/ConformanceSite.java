@@ -210,7 +210,7 @@ final class ConformanceSite implements AutoCloseable {
             Map<ActorId, Long> heads = new TreeMap<>();
             ledger.snapshot().forEach((peer, versions) -> heads.put(peer, versions.head()));
             return new SiteState(
-                    replica.own().version(), heads, tables, SiteState.byRecord(ChangeReader.all(c, replica.tables())));
+                    replica.own().version(), heads, tables, SiteState.byRecord(AllChanges.of(c, replica.tables())));
         });
     }
 
@@ -235,7 +235,7 @@ final class ConformanceSite implements AutoCloseable {
     Map<String, Change> changesByPages(int maxBytes) {
         return database.read(c -> {
             List<Change> read = new ArrayList<>();
-            List<Change> all = ChangeReader.all(c, replica.tables());
+            List<Change> all = AllChanges.of(c, replica.tables());
             for (ActorId site : all.stream().map(Change::site).distinct().toList()) {
                 for (long version : all.stream()
                         .filter(change -> change.site().equals(site))

@@ -92,7 +92,7 @@ class DeferredChangesTest {
         }
 
         List<Change> changes() {
-            return database.read(c -> ChangeReader.all(c, replica.tables()));
+            return database.read(c -> AllChanges.of(c, replica.tables()));
         }
 
         List<String> deferred() {

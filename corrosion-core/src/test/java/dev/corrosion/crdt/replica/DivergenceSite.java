@@ -128,7 +128,7 @@ final class DivergenceSite implements AutoCloseable {
     }
 
     List<Change> changes() {
-        return database.read(c -> ChangeReader.all(c, replica.tables()));
+        return database.read(c -> AllChanges.of(c, replica.tables()));
     }
 
     List<Change> version(ActorId site, long version) {

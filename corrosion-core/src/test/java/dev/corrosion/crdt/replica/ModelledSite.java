@@ -235,7 +235,7 @@ class ModelledSite implements AutoCloseable {
     }
 
     List<Change> changes() {
-        return database.read(c -> ChangeReader.all(c, replica.tables()));
+        return database.read(c -> AllChanges.of(c, replica.tables()));
     }
 
     /** Returns the changes of one version, read as for other nodes. */

@@ -78,7 +78,7 @@ class ReplicaTest {
     }
 
     private List<Change> changes() {
-        return database.read(c -> ChangeReader.all(c, replica.tables()));
+        return database.read(c -> AllChanges.of(c, replica.tables()));
     }
 
     private static Change cell(String key, String column, Object value, long colVersion) {

@@ -58,7 +58,7 @@ class TouchedRowsTest {
     }
 
     private void merge(long version) {
-        List<Change> changes = written.read(c -> ChangeReader.all(c, writer.tables())).stream()
+        List<Change> changes = written.read(c -> AllChanges.of(c, writer.tables())).stream()
                 .filter(change -> change.dbVersion() == version)
                 .toList();
         assertThat(changes).isNotEmpty();

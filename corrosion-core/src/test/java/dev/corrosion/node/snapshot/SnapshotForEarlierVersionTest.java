@@ -8,7 +8,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.crdt.Change;
-import dev.corrosion.crdt.replica.ChangeReader;
+import dev.corrosion.crdt.replica.AllChanges;
 import dev.corrosion.store.DatabaseBackup;
 import dev.corrosion.store.Statements;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ class SnapshotForEarlierVersionTest {
         try (Connection snapshot = DatabaseBackup.openExclusive(file)) {
             assertThat(Statements.query(snapshot, Statement.of("SELECT 1 FROM sqlite_schema WHERE name = 't'")))
                     .isEmpty();
-            assertThat(ChangeReader.all(snapshot, List.of()))
+            assertThat(AllChanges.of(snapshot, List.of()))
                     .extracting(Change::val)
                     .containsExactly("tea");
         }

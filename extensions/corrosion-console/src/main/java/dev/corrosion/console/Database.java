@@ -53,10 +53,7 @@ final class Database {
             connection.setReadOnly(true);
             try (PreparedStatement statement = connection.prepareStatement(sql)) {
                 statement.setQueryTimeout(SECONDS);
-                for (int i = 0; i < parameters.length; i++) {
-                    statement.setObject(i + 1, parameters[i]);
-                }
-                return read(statement, mapping);
+                return read(PlainSql.bind(statement, parameters), mapping);
             }
         }
     }

@@ -17,7 +17,7 @@ import tools.jackson.core.JsonGenerator;
  * {@code GET /v1/health}: reports whether the node works and has its data, and whether its replication backlog is below the thresholds of the
  * request. A node without peers or without traffic is healthy.
  */
-final class Health implements Endpoint {
+final class Health {
 
     private static final int MIN_STATUS = 200;
     private static final int MAX_STATUS = 599;
@@ -69,8 +69,7 @@ final class Health implements Endpoint {
         }
     }
 
-    @Override
-    public Mono<ApiResponse> handle(ApiRequest request, Caller caller) {
+    Mono<ApiResponse> handle(ApiRequest request, Caller caller) {
         caller.require(Scope.READ);
         Thresholds thresholds = Thresholds.of(request);
         return workers.call(() -> answer(corrosion.status(), thresholds, caller));

@@ -16,7 +16,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** {@code POST /v1/queries}: streams the rows of a query. */
-final class Queries implements Endpoint {
+final class Queries {
 
     private final Corrosion corrosion;
     private final DataSource database;
@@ -46,8 +46,7 @@ final class Queries implements Endpoint {
                 new Gate(limits.requests(), "limit of " + limits.requests() + " concurrent query results reached");
     }
 
-    @Override
-    public Mono<ApiResponse> handle(ApiRequest request, Caller caller) {
+    Mono<ApiResponse> handle(ApiRequest request, Caller caller) {
         caller.require(Scope.READ);
         Parameters.requireJson(request);
         Duration requested = Parameters.timeout(request);

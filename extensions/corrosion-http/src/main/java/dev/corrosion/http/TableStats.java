@@ -13,7 +13,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.exc.StreamReadException;
 
 /** {@code POST /v1/table_stats}: returns the total number of rows of some tables. */
-final class TableStats implements Endpoint {
+final class TableStats {
 
     /** Maximum number of tables, since each count scans a table. */
     private static final int MAX_TABLES = 1000;
@@ -28,8 +28,7 @@ final class TableStats implements Endpoint {
         this.limits = limits;
     }
 
-    @Override
-    public Mono<ApiResponse> handle(ApiRequest request, Caller caller) {
+    Mono<ApiResponse> handle(ApiRequest request, Caller caller) {
         caller.require(Scope.READ);
         Parameters.requireJson(request);
         return request.body(limits.bodyBytes())

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** {@code POST /v1/transactions}: runs statements as one atomic transaction. */
-final class Transactions implements Endpoint {
+final class Transactions {
 
     /** Primary result code of SQLite for statements that cannot be compiled or evaluated. */
     private static final int SQLITE_ERROR = 1;
@@ -45,8 +45,7 @@ final class Transactions implements Endpoint {
         this.limits = limits;
     }
 
-    @Override
-    public Mono<ApiResponse> handle(ApiRequest request, Caller caller) {
+    Mono<ApiResponse> handle(ApiRequest request, Caller caller) {
         caller.require(Scope.WRITE);
         Parameters.requireJson(request);
         Duration timeout = Parameters.timeout(request);

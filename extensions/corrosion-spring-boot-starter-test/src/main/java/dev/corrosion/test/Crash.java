@@ -1,13 +1,13 @@
 package dev.corrosion.test;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.test.network.InMemoryNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -48,10 +48,8 @@ final class Crash {
         if (Files.exists(file)) {
             Connection reader = DriverManager.getConnection("jdbc:sqlite:file:" + file + "?mode=ro");
             readers.add(reader);
-            try (Statement statement = reader.createStatement()) {
-                statement.execute("BEGIN");
-                statement.execute("SELECT count(*) FROM sqlite_schema");
-            }
+            PlainSql.execute(reader, "BEGIN");
+            PlainSql.execute(reader, "SELECT count(*) FROM sqlite_schema");
         }
     }
 

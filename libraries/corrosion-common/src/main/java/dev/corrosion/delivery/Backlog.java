@@ -2,7 +2,6 @@ package dev.corrosion.delivery;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -508,12 +507,5 @@ final class Backlog {
         entry.notBefore = notBefore;
         entry.isPatient = false;
         update(entry);
-    }
-
-    /** Returns a copy of the keys of open rows, for tests and messages. */
-    List<String> keys() {
-        List<String> keys = new ArrayList<>();
-        open.forEach(entry -> keys.add(entry.key));
-        return keys;
     }
 }

@@ -62,10 +62,6 @@ final class Calls {
         return running.size();
     }
 
-    boolean isRunning(String key) {
-        return running.containsKey(key);
-    }
-
     /** Returns the rows that match. */
     Set<String> keys(Predicate<String> condition) {
         return running.keySet().stream().filter(condition).collect(Collectors.toSet());

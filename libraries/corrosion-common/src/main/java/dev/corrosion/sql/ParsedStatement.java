@@ -53,8 +53,6 @@ public record ParsedStatement(String sql, String verb, List<@Nullable Object> va
     }
 
     public void bind(PreparedStatement prepared) throws SQLException {
-        for (int i = 0; i < values.size(); i++) {
-            SqlValues.bind(prepared, i + 1, values.get(i));
-        }
+        SqlValues.bindAll(prepared, 1, values);
     }
 }

@@ -102,7 +102,7 @@ public final class PlainSql {
         return Row.of(columns, values);
     }
 
-    public static PreparedStatement bind(PreparedStatement statement, @Nullable Object[] parameters)
+    public static PreparedStatement bind(PreparedStatement statement, @Nullable Object... parameters)
             throws SQLException {
         for (int i = 0; i < parameters.length; i++) {
             statement.setObject(i + 1, parameters[i]);

@@ -6,6 +6,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +78,15 @@ public final class SqlValues {
     /** Reads a value whose size a user determines. */
     public static @Nullable Object read(ResultSet rows, int column, HeapMeter meter) throws SQLException {
         return widened(meter.read(rows, column));
+    }
+
+    /** Reads consecutive columns. */
+    public static List<@Nullable Object> readAll(ResultSet rows, int from, int count) throws SQLException {
+        List<@Nullable Object> values = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            values.add(read(rows, from + i));
+        }
+        return values;
     }
 
     private static @Nullable Object widened(@Nullable Object value) {

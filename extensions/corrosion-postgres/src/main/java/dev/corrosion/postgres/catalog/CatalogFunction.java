@@ -18,10 +18,6 @@ interface CatalogFunction {
     /** Values of SQLite: {@code Long}, {@code Double}, {@code String}, {@code byte[]} or null. */
     record Arguments(List<@Nullable Object> values) {
 
-        int size() {
-            return values.size();
-        }
-
         /** Returns an argument; null also if it is absent. */
         @Nullable Object get(int index) {
             return index < values.size() ? values.get(index) : null;

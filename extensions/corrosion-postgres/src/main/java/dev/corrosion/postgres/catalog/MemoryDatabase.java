@@ -1,6 +1,7 @@
 package dev.corrosion.postgres.catalog;
 
 import dev.corrosion.memory.Heap;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.ConnectionExtension;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -56,10 +57,8 @@ final class MemoryDatabase implements AutoCloseable {
             for (ConnectionExtension extension : ConnectionExtension.ALL) {
                 extension.install(connection);
             }
-            try (Statement statement = connection.createStatement()) {
-                for (String schema : SCHEMAS) {
-                    statement.execute("ATTACH 'file:/" + name + "-" + schema + "?vfs=memdb' AS " + schema);
-                }
+            for (String schema : SCHEMAS) {
+                PlainSql.execute(connection, "ATTACH 'file:/" + name + "-" + schema + "?vfs=memdb' AS " + schema);
             }
             connection.unwrap(SQLiteConnection.class).setLimit(SQLiteLimits.SQLITE_LIMIT_ATTACHED, SCHEMAS.size());
             connection.unwrap(SQLiteConnection.class).setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, MAX_VALUE_BYTES);

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.catalog;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Objects;
 
@@ -36,13 +36,11 @@ final class Resource {
     /** Runs the statements of a SQL file. */
     static void run(Connection connection, String name) throws SQLException {
         String text = text(name);
-        try (Statement statement = connection.createStatement()) {
-            int start = 0;
-            for (SqlToken token : SqlTokenizer.tokenizeStored(text)) {
-                if (token.kind() == SqlToken.Kind.SEMICOLON) {
-                    statement.execute(text.substring(start, token.start()));
-                    start = token.end();
-                }
+        int start = 0;
+        for (SqlToken token : SqlTokenizer.tokenizeStored(text)) {
+            if (token.kind() == SqlToken.Kind.SEMICOLON) {
+                PlainSql.execute(connection, text.substring(start, token.start()));
+                start = token.end();
             }
         }
     }

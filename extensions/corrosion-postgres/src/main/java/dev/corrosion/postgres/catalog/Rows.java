@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.catalog;
 
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -19,10 +20,7 @@ final class Rows implements AutoCloseable {
     }
 
     void add(@Nullable Object... values) throws SQLException {
-        for (int i = 0; i < values.length; i++) {
-            Object value = values[i];
-            insert.setObject(i + 1, value instanceof Boolean bool ? (Object) (bool ? 1 : 0) : value);
-        }
+        PlainSql.bind(insert, values);
         insert.executeUpdate();
     }
 

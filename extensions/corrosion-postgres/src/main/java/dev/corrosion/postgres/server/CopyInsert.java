@@ -5,6 +5,7 @@ import dev.corrosion.postgres.sql.CopyOptions;
 import dev.corrosion.postgres.sql.PgStatement;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
+import dev.corrosion.sql.PlainSql;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -82,9 +83,7 @@ final class CopyInsert implements AutoCloseable {
             running.use(open);
         }
         for (List<@Nullable Object> row : rows) {
-            for (int i = 0; i < row.size(); i++) {
-                open.setObject(i + 1, row.get(i));
-            }
+            PlainSql.bind(open, row.toArray());
             open.addBatch();
         }
         open.executeBatch();

@@ -5,6 +5,7 @@ import dev.corrosion.postgres.protocol.MessageWriter;
 import dev.corrosion.postgres.sql.PgStatement;
 import dev.corrosion.postgres.type.PgBuffer;
 import dev.corrosion.postgres.type.PgException;
+import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -87,9 +88,7 @@ final class JdbcResult implements Result {
 
     private void start(List<@Nullable Object> parameters, @Nullable ResultColumns known) throws SQLException {
         running.use(statement);
-        for (int i = 0; i < parameters.size(); i++) {
-            statement.setObject(i + 1, parameters.get(i));
-        }
+        PlainSql.bind(statement, parameters.toArray());
         boolean reads = translated.statement().kind() != PgStatement.Kind.WRITE;
         ResultSet found = reads ? statement.executeQuery() : statement.execute() ? statement.getResultSet() : null;
         if (found == null) {

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.internal.Sha256;
+import dev.corrosion.sql.PlainSql;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.sql.Connection;
@@ -90,9 +91,7 @@ final class SnapshotReads {
         for (Query query : queries) {
             try (PreparedStatement statement = connection.prepareStatement(query.sql())) {
                 running.use(statement);
-                for (int i = 0; i < query.parameters().size(); i++) {
-                    statement.setObject(i + 1, query.parameters().get(i));
-                }
+                PlainSql.bind(statement, query.parameters().toArray());
                 try (ResultSet rows = statement.executeQuery()) {
                     update(digest, rows);
                 }

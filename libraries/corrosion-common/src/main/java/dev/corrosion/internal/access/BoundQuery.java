@@ -3,6 +3,7 @@ package dev.corrosion.internal.access;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.internal.access.RefusedException.Reason;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
@@ -104,9 +105,7 @@ public final class BoundQuery {
     /** Prepares the query with a prefix before its SQL, and binds the values. */
     public PreparedStatement prepare(Connection connection, String prefix) throws SQLException {
         PreparedStatement prepared = connection.prepareStatement(prefix + sql);
-        for (int i = 0; i < values.size(); i++) {
-            prepared.setObject(i + 1, values.get(i));
-        }
+        PlainSql.bind(prepared, values.toArray());
         return prepared;
     }
 }

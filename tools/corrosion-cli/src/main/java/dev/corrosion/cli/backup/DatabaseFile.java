@@ -56,9 +56,7 @@ public final class DatabaseFile {
             PlainSql.execute(connection, "PRAGMA query_only = ON");
             PlainSql.execute(connection, "PRAGMA ignore_check_constraints = ON"); // a row that breaks one is no damage
             try (PreparedStatement select = connection.prepareStatement(query.sql())) {
-                for (int i = 0; i < query.parameters().size(); i++) {
-                    SqlValues.bind(select, i + 1, query.parameters().get(i));
-                }
+                SqlValues.bindAll(select, 1, query.parameters());
                 rows(select, part, receiver);
             }
         } catch (SQLException | IOException e) {
