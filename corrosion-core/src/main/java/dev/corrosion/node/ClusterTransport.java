@@ -44,7 +44,8 @@ final class ClusterTransport {
         NodeIdentity identity = identity(options, actorId, clock);
         Revocations revoked = RevocationList.read(options, actorId);
         AdvertisedHost advertised = advertised(options, binding);
-        QuicOptions quic = quic(options, binding.address(), advertised, identity, revoked);
+        String cluster = options.cluster().id();
+        QuicOptions quic = QuicOptions.of(binding.address(), advertised, identity, revoked, cluster);
         try {
             return QuicTransport.open(quic, clock);
         } catch (CorrosionException e) {
@@ -56,7 +57,7 @@ final class ClusterTransport {
                             + " corrosion.cluster.port",
                     binding.address().getPort());
             InetSocketAddress anyPort = new InetSocketAddress(binding.address().getAddress(), 0);
-            return QuicTransport.open(quic(options, anyPort, advertised, identity, revoked), clock);
+            return QuicTransport.open(QuicOptions.of(anyPort, advertised, identity, revoked, cluster), clock);
         }
     }
 
@@ -78,19 +79,8 @@ final class ClusterTransport {
     static void preload(CorrosionOptions options, ActorId actorId, Clock clock) {
         NodeIdentity identity = issue(authorities(options), actorId, clock);
         InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        QuicTransport.open(QuicOptions.of(loopback, identity)).close();
-    }
-
-    private static QuicOptions quic(
-            CorrosionOptions options,
-            InetSocketAddress address,
-            AdvertisedHost advertised,
-            NodeIdentity identity,
-            Revocations revoked) {
-        return QuicOptions.of(address, identity)
-                .withAdvertisedHost(advertised)
-                .withCluster(options.cluster().id())
-                .withRevocations(revoked);
+        QuicTransport.open(QuicOptions.of(loopback, AdvertisedHost.of(null), identity, Revocations.NONE, ""))
+                .close();
     }
 
     private static Path keyFile(CorrosionOptions options) {

@@ -5,16 +5,15 @@ import static dev.corrosion.sql.SqlNames.quote;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.schema.TableColumns.Column;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.UnicodeText;
 import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -155,40 +154,21 @@ final class ReplicationRules {
     }
 
     private void checkIndexes() throws SQLException {
-        try (PreparedStatement select =
-                scratch.prepareStatement("SELECT name, origin FROM pragma_index_list(?) ORDER BY seq DESC")) {
-            select.setString(1, table.name());
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    String index = rows.getString(1);
-                    if (rows.getString(2).equals("pk")) {
-                        checkCollation(index);
-                    } else if (rows.getString(2).equals("u")) {
-                        refuseUnique(index);
-                    }
-                }
-            }
+        String indexes = "SELECT name FROM pragma_index_list(?) WHERE origin = ";
+        for (String index : texts(indexes + "'pk'", table.name())) {
+            String sql = "SELECT name, coll FROM pragma_index_xinfo(?) WHERE key AND upper(coll) <> 'BINARY'";
+            PlainSql.forEach(scratch, sql, row -> refuseCollation(row.getString(1), row.getString(2)), index);
+        }
+        for (String index : texts(indexes + "'u' ORDER BY seq DESC", table.name())) {
+            refuseUnique(index);
         }
     }
 
-    private void checkCollation(String index) throws SQLException {
-        try (PreparedStatement select =
-                scratch.prepareStatement("SELECT name, coll FROM pragma_index_xinfo(?) WHERE key")) {
-            select.setString(1, index);
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    if (!rows.getString(2).equalsIgnoreCase("BINARY")) {
-                        refuse(
-                                table.columns()
-                                        .find(rows.getString(1))
-                                        .map(this::definition)
-                                        .orElse(null),
-                                "the key column " + rows.getString(1) + " has the collation " + rows.getString(2)
-                                        + ", so different keys would be the same row; remove the collation");
-                    }
-                }
-            }
-        }
+    private void refuseCollation(String column, String collation) {
+        refuse(
+                table.columns().find(column).map(this::definition).orElse(null),
+                "the key column " + column + " has the collation " + collation
+                        + ", so different keys would be the same row; remove the collation");
     }
 
     private void refuseUnique(String index) throws SQLException {
@@ -216,16 +196,7 @@ final class ReplicationRules {
     }
 
     private List<String> texts(String query, String parameter) throws SQLException {
-        try (PreparedStatement select = scratch.prepareStatement(query)) {
-            select.setString(1, parameter);
-            List<String> texts = new ArrayList<>();
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    texts.add(rows.getString(1));
-                }
-            }
-            return texts;
-        }
+        return PlainSql.list(scratch, query, row -> row.getString(1), parameter);
     }
 
     /** Returns the beginning of the definition that has a constraint on the given columns. */

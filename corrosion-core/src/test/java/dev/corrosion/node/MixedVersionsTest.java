@@ -21,8 +21,8 @@ import dev.corrosion.protocol.PushPull;
 import dev.corrosion.protocol.VersionHead;
 import dev.corrosion.transport.Transport;
 import dev.corrosion.transport.identity.ClusterAuthority;
-import dev.corrosion.transport.quic.QuicOptions;
 import dev.corrosion.transport.quic.QuicTransport;
+import dev.corrosion.transport.quic.TestOptions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -63,11 +63,11 @@ class MixedVersionsTest {
     }
 
     private static Transport transport(CorrosionOptions options, ActorId self, Software software) {
-        QuicOptions quic = QuicOptions.of(
+        TestOptions quic = new TestOptions(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 ClusterAuthority.fromSecret(Objects.requireNonNull(options.secret()))
                         .issue(self, Instant.now(), List.of()));
-        return QuicTransport.open(quic.withSoftware(software));
+        return QuicTransport.open(quic.withSoftware(software).build());
     }
 
     private static @Nullable String software(Corrosion node, Corrosion of) {

@@ -42,112 +42,24 @@ public record QuicOptions(
         requirePositive("connect timeout", connectTimeout);
     }
 
-    /** Returns options for an address, with defaults for the rest. */
-    public static QuicOptions of(InetSocketAddress bind, NodeIdentity identity) {
-        return new QuicOptions(
-                bind,
-                AdvertisedHost.of(null),
-                identity,
-                Revocations.NONE,
-                "",
-                Software.current(),
-                false,
-                DEFAULT_IDLE_TIMEOUT,
-                DEFAULT_CONNECT_TIMEOUT,
-                Limits.DEFAULT);
-    }
-
-    /** Returns these options with another address to listen at. */
-    public QuicOptions withBind(InetSocketAddress address) {
-        return new QuicOptions(
-                address,
-                advertised,
-                identity,
-                revocations,
-                cluster,
-                software,
-                loopbackOnly,
-                idleTimeout,
-                connectTimeout,
-                limits);
-    }
-
-    public QuicOptions withAdvertisedHost(AdvertisedHost host) {
-        return new QuicOptions(
-                bind,
-                host,
-                identity,
-                revocations,
-                cluster,
-                software,
-                loopbackOnly,
-                idleTimeout,
-                connectTimeout,
-                limits);
-    }
-
-    /** Returns these options with a cluster ID. Nodes with another one are refused. */
-    public QuicOptions withCluster(String id) {
-        return new QuicOptions(
-                bind,
-                advertised,
-                identity,
-                revocations,
-                id,
-                software,
-                loopbackOnly,
-                idleTimeout,
-                connectTimeout,
-                limits);
-    }
-
-    /** Returns these options with other revocations. */
-    public QuicOptions withRevocations(Revocations revoked) {
+    /** Returns options with the default timeouts and limits. */
+    public static QuicOptions of(
+            InetSocketAddress bind,
+            AdvertisedHost advertised,
+            NodeIdentity identity,
+            Revocations revoked,
+            String cluster) {
         return new QuicOptions(
                 bind,
                 advertised,
                 identity,
                 revoked,
                 cluster,
-                software,
-                loopbackOnly,
-                idleTimeout,
-                connectTimeout,
-                limits);
-    }
-
-    /** Returns these options with other announced software. */
-    public QuicOptions withSoftware(Software announced) {
-        return new QuicOptions(
-                bind,
-                advertised,
-                identity,
-                revocations,
-                cluster,
-                announced,
-                loopbackOnly,
-                idleTimeout,
-                connectTimeout,
-                limits);
-    }
-
-    public QuicOptions withTimeouts(Duration idle, Duration connect) {
-        return new QuicOptions(
-                bind, advertised, identity, revocations, cluster, software, loopbackOnly, idle, connect, limits);
-    }
-
-    public QuicOptions withLimits(Limits changed) {
-        return new QuicOptions(
-                bind,
-                advertised,
-                identity,
-                revocations,
-                cluster,
-                software,
-                loopbackOnly,
-                idleTimeout,
-                connectTimeout,
-                changed);
+                Software.current(),
+                false,
+                DEFAULT_IDLE_TIMEOUT,
+                DEFAULT_CONNECT_TIMEOUT,
+                Limits.DEFAULT);
     }
 
     /**

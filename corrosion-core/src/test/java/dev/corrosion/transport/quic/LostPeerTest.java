@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 class LostPeerTest {
 
-    private static QuicOptions shortTimeout(QuicOptions options) {
+    private static TestOptions shortTimeout(TestOptions options) {
         return options.withTimeouts(TestNode.NEVER_IDLE, Duration.ofMillis(500));
     }
 

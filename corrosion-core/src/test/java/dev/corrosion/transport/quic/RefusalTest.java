@@ -209,7 +209,7 @@ class RefusalTest {
     @Test
     void restrictsDevelopmentIdentityToLoopback() {
         NodeIdentity identity = TestNode.DEVELOPMENT.issue(new ActorId(UUID.randomUUID()), Instant.now());
-        QuicOptions everywhere = QuicOptions.of(new InetSocketAddress(0), identity);
+        QuicOptions everywhere = new TestOptions(new InetSocketAddress(0), identity).build();
         assertThatThrownBy(() -> QuicTransport.open(everywhere))
                 .isInstanceOf(InsecureClusterException.class)
                 .hasMessageContaining("corrosion.security.secret");

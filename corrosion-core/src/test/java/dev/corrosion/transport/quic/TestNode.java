@@ -25,23 +25,23 @@ record TestNode(ActorId actorId, QuicTransport transport, RecordingListener list
         return open(UnaryOperator.identity());
     }
 
-    static TestNode open(UnaryOperator<QuicOptions> change) {
+    static TestNode open(UnaryOperator<TestOptions> change) {
         return open(DEVELOPMENT, change);
     }
 
-    static TestNode open(ClusterAuthority authority, UnaryOperator<QuicOptions> change) {
+    static TestNode open(ClusterAuthority authority, UnaryOperator<TestOptions> change) {
         return open(new ActorId(UUID.randomUUID()), authority, change, UnaryOperator.identity());
     }
 
     static TestNode open(
             ActorId actorId,
             ClusterAuthority authority,
-            UnaryOperator<QuicOptions> change,
+            UnaryOperator<TestOptions> change,
             UnaryOperator<HelloFrame> greeting) {
-        QuicOptions options = QuicOptions.of(
+        TestOptions options = new TestOptions(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), authority.issue(actorId, Instant.now()));
         options = options.withTimeouts(NEVER_IDLE, PATIENCE);
-        QuicTransport transport = QuicTransport.open(change.apply(options), Clock.systemUTC(), greeting);
+        QuicTransport transport = QuicTransport.open(change.apply(options).build(), Clock.systemUTC(), greeting);
         RecordingListener listener = new RecordingListener();
         transport.start(listener);
         return new TestNode(actorId, transport, listener);
