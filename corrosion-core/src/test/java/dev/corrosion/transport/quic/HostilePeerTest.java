@@ -291,7 +291,7 @@ class HostilePeerTest {
 
     /** Returns whether the node still accepts data on the stream. */
     private static boolean acceptsData(QuicStreamChannel stream) {
-        return stream.isOpen() && !stream.isOutputShutdown();
+        return !stream.hasAttr(RawClient.RESET);
     }
 
     /** Returns the first packets of handshakes that were started with another address. */

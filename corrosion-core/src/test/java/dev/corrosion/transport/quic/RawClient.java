@@ -14,8 +14,10 @@ import io.netty.handler.codec.quic.QuicClientCodecBuilder;
 import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
 import io.netty.handler.codec.quic.QuicStreamChannel;
+import io.netty.handler.codec.quic.QuicStreamResetException;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.netty.util.AttributeKey;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Client that presents any certificate, does not check the server and may violate the protocol. */
 final class RawClient implements AutoCloseable {
+
+    /** Set on an exchange that the node has aborted. Netty leaves such a stream open. */
+    static final AttributeKey<Boolean> RESET = AttributeKey.valueOf(RawClient.class, "reset");
 
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final QuicChannel connection;
@@ -80,7 +85,7 @@ final class RawClient implements AutoCloseable {
     /** Opens a stream for an exchange and writes to it. */
     QuicStreamChannel openExchange(ByteBuf bytes) throws Exception {
         QuicStreamChannel stream = connection
-                .createStream(QuicStreamType.BIDIRECTIONAL, new ChannelInboundHandlerAdapter())
+                .createStream(QuicStreamType.BIDIRECTIONAL, new ResetListener())
                 .get();
         stream.writeAndFlush(bytes).sync();
         return stream;
@@ -90,6 +95,16 @@ final class RawClient implements AutoCloseable {
     public void close() {
         connection.close().awaitUninterruptibly(); // otherwise the node waits for this client when it closes
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+
+    private static final class ResetListener extends ChannelInboundHandlerAdapter {
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (cause instanceof QuicStreamResetException) {
+                context.channel().attr(RESET).set(true);
+            }
+        }
     }
 
     private final class CloseListener extends ChannelInboundHandlerAdapter {
