@@ -10,8 +10,10 @@
     <relativePath/>
   </parent>
   <groupId>com.example</groupId>
-  <artifactId>application</artifactId>
+  <artifactId>@name@</artifactId>
   <version>1.0</version>
+
+  <properties>@property@</properties>
 
   <repositories>
     <repository>

@@ -10,7 +10,7 @@
     <relativePath/>
   </parent>
   <groupId>com.example</groupId>
-  <artifactId>client-application</artifactId>
+  <artifactId>@name@</artifactId>
   <version>1.0</version>
 
   <repositories>

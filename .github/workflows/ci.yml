@@ -19,11 +19,15 @@ defaults:
     shell: bash # also on Windows, where it is Git Bash
 
 jobs:
-  full:
-    name: All tests (Linux, Java 17)
+  step:
+    name: ${{ matrix.step }} (Linux, Java 17)
     # The scripts use Chromium, PostgreSQL, Python, Node.js and conda of the runner's image.
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 40
+    strategy:
+      fail-fast: false
+      matrix:
+        step: [lint, verify, long, browser, postgres, eureka, distribution, applications]
     steps:
       - uses: actions/checkout@v6
         with:
@@ -34,27 +38,28 @@ jobs:
           java-version: 17
           cache: maven
       - uses: actions/setup-go@v6
+        if: matrix.step == 'postgres'
         with:
           go-version: stable
           cache-dependency-path: extensions/corrosion-postgres/clients/go/go.sum
-      - run: .ci/run
-        timeout-minutes: 140 # before the job's limit, so that the reports are still uploaded
+      - run: .ci/run ${{ matrix.step }}
+        timeout-minutes: 30 # before the job's limit, so that the reports are still uploaded
       - name: Upload test reports
         if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: reports-full
+          name: reports-${{ matrix.step }}
           path: |
             **/target/surefire-reports/
-            */target/*.log
-            */target/*.png
-            target/simulations.log
+            **/target/failsafe-reports/
+            **/target/*.log
+            **/target/*.png
           retention-days: 14
 
   short:
     name: Short tests (${{ matrix.os }}, Java ${{ matrix.java }})
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 60
+    timeout-minutes: 40
     strategy:
       fail-fast: false
       matrix:
@@ -73,7 +78,7 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - run: ./mvnw -B verify
-        timeout-minutes: 50
+        timeout-minutes: 30
       - name: Upload test reports
         if: failure()
         uses: actions/upload-artifact@v7
