@@ -93,20 +93,24 @@
     <maven-gpg-plugin.version>3.2.7</maven-gpg-plugin.version>
     <gpg.skip>true</gpg.skip>
 
-    <!-- Tests with the tag "long", "browser" or "benchmark" are left out, unless the profile of that name runs them alone. -->
+    <!-- Tests with the tag "long", "nightly", "browser" or "benchmark" are left out, unless the profile of that name runs them alone. -->
     <test.groups/>
-    <test.excluded-groups>long,browser,benchmark</test.excluded-groups>
+    <test.excluded-groups>long,nightly,browser,benchmark</test.excluded-groups>
     <!-- Limits that only a hanging test reaches: for each method, and for each JVM, in case it ignores the interrupt. -->
     <test.timeout>20m</test.timeout>
     <test.fork-seconds>2400</test.fork-seconds>
     <test.random>false</test.random>
+    <test.nightly>false</test.nightly>
+    <!-- JVMs that share the test classes of a module. Each costs seconds to warm up, so only modules that others wait for have more. -->
+    <test.forks>1</test.forks>
     <!-- With false, each test class is printed with its time, and failures with their stack traces. -->
     <test.quiet>true</test.quiet>
     <test.output-to-file>true</test.output-to-file>
     <!-- Whether a module has long tests. If so, the profile "long" fails when it finds none. -->
     <test.has-long>false</test.has-long>
-    <!-- Test JVMs are short: the second compiler and a concurrent collector would cost more than they save. -->
-    <test.jvm.args>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.args>
+    <!-- Test JVMs are short: the second compiler and a concurrent collector would cost more than they save. Verifying
+         the classes of libraries is a tenth of their time; the agents and applications that CI starts do verify. -->
+    <test.jvm.args>-Xms256m -Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -259,8 +263,7 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <argLine>${test.jvm.args}</argLine>
-            <!-- Test classes are shared out between JVMs: one more than two cores, since many tests wait. -->
-            <forkCount>3</forkCount>
+            <forkCount>${test.forks}</forkCount>
             <!-- What tests log, and the result of each class, are in target/surefire-reports. Totals and failures are printed. -->
             <redirectTestOutputToFile>${test.output-to-file}</redirectTestOutputToFile>
             <statelessTestsetInfoReporter>
@@ -272,6 +275,7 @@
             <forkedProcessTimeoutInSeconds>${test.fork-seconds}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <test.random>${test.random}</test.random>
+              <test.nightly>${test.nightly}</test.nightly>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
             </systemPropertyVariables>
@@ -289,6 +293,7 @@
             <forkedProcessTimeoutInSeconds>${test.fork-seconds}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <test.random>${test.random}</test.random>
+              <test.nightly>${test.nightly}</test.nightly>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
             </systemPropertyVariables>
@@ -470,7 +475,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Only the tests with @Tag("long"): many seeds, floods, fuzzing, clusters that take their time. -->
+      <!-- Only the tests with @Tag("long"): more seeds, floods, fuzzing, clusters that take their time. -->
       <id>long</id>
       <properties>
         <test.groups>long</test.groups>
@@ -488,6 +493,18 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <profile>
+      <!-- Only the tests with @Tag("nightly"), at their full size. They run long enough for the second compiler to pay. -->
+      <id>nightly</id>
+      <properties>
+        <test.groups>nightly</test.groups>
+        <test.excluded-groups>none</test.excluded-groups>
+        <test.nightly>true</test.nightly>
+        <test.jvm.args>-Xmx1g -XX:+UseSerialGC</test.jvm.args>
+        <test.timeout>80m</test.timeout>
+        <test.fork-seconds>10800</test.fork-seconds>
+      </properties>
     </profile>
     <profile>
       <!-- Only the tests with @Tag("browser"): pages in an installed Chromium or Chrome. -->

@@ -13,6 +13,7 @@
 
   <properties>
     <java.module.name>dev.corrosion.discovery</java.module.name>
+    <test.forks>2</test.forks>
     <test.has-long>true</test.has-long>
   </properties>
 

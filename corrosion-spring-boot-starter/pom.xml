@@ -13,6 +13,7 @@
 
   <properties>
     <java.module.name>dev.corrosion.spring</java.module.name>
+    <test.forks>3</test.forks>
     <test.has-long>true</test.has-long>
     <jooq.java17.version>3.19.35</jooq.java17.version>
     <!-- The community dialects could not be resolved in the version that Spring Boot manages. They must match hibernate-core. -->
@@ -21,8 +22,7 @@
     <!-- The compiler of the tests: the version of the libraries that Spring Boot manages. -->
     <kotlin-maven-plugin.version>2.3.21</kotlin-maven-plugin.version>
     <ktfmt.version>0.58</ktfmt.version>
-    <!-- Kotlin's compiler does not notice that classes are up to date. -Dkotlin.skip uses those of the last build. -->
-    <kotlin.skip>${maven.test.skip}</kotlin.skip>
+    <maven.test.skip>false</maven.test.skip>
   </properties>
 
   <dependencies>
@@ -199,32 +199,6 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Runs after javac, so tests in Kotlin can use the helpers in Java. Main code is Java only. -->
-        <groupId>org.jetbrains.kotlin</groupId>
-        <artifactId>kotlin-maven-plugin</artifactId>
-        <version>${kotlin-maven-plugin.version}</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>test-compile</goal>
-            </goals>
-            <configuration>
-              <skip>${kotlin.skip}</skip>
-              <sourceDirs>
-                <sourceDir>${project.basedir}/src/test/kotlin</sourceDir>
-              </sourceDirs>
-              <jvmTarget>${java.version}</jvmTarget>
-              <javaParameters>true</javaParameters>
-              <!-- A daemon would outlive the build. -->
-              <useDaemon>false</useDaemon>
-              <args>
-                <arg>-Werror</arg>
-              </args>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <configuration>
@@ -239,4 +213,74 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>kotlin-tests</id>
+      <activation>
+        <property>
+          <name>!skipTests</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- Kotlin's compiler does not notice that its classes are up to date. -Dkotlin.skip=false compiles them anyway. -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>kotlin-up-to-date</id>
+                <phase>process-test-sources</phase>
+                <goals>
+                  <goal>uptodate-property</goal>
+                </goals>
+                <configuration>
+                  <name>kotlin.skip</name>
+                  <else>${maven.test.skip}</else>
+                  <fileSet>
+                    <directory>${project.basedir}/src/test/kotlin</directory>
+                    <outputDirectory>${project.build.testOutputDirectory}</outputDirectory>
+                    <includes>
+                      <include>**/*.kt</include>
+                    </includes>
+                    <mapper>
+                      <type>merge</type>
+                      <to>META-INF/${project.artifactId}.kotlin_module</to>
+                    </mapper>
+                  </fileSet>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- Runs after javac, so tests in Kotlin can use the helpers in Java. Main code is Java only. -->
+            <groupId>org.jetbrains.kotlin</groupId>
+            <artifactId>kotlin-maven-plugin</artifactId>
+            <version>${kotlin-maven-plugin.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>test-compile</goal>
+                </goals>
+                <configuration>
+                  <skip>${kotlin.skip}</skip>
+                  <sourceDirs>
+                    <sourceDir>${project.basedir}/src/test/kotlin</sourceDir>
+                  </sourceDirs>
+                  <jvmTarget>${java.version}</jvmTarget>
+                  <javaParameters>true</javaParameters>
+                  <!-- A daemon would outlive the build. -->
+                  <useDaemon>false</useDaemon>
+                  <args>
+                    <arg>-Werror</arg>
+                  </args>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

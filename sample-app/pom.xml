@@ -13,6 +13,7 @@
 
   <properties>
     <java.module.name>dev.corrosion.sample</java.module.name>
+    <test.forks>2</test.forks>
     <kubernetes-models.version>24.0.0</kubernetes-models.version>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

@@ -14,6 +14,7 @@
 
   <properties>
     <java.module.name>dev.corrosion.cli</java.module.name>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
