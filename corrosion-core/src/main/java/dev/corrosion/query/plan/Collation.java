@@ -53,7 +53,7 @@ public enum Collation {
         };
     }
 
-    /** @param value null, Long, Double, String, byte[] or a canonical value */
+    /** Returns the canonical form of null, a Long, Double, String or byte[], or of a canonical value. */
     public @Nullable Object canonical(@Nullable Object value) {
         if (value instanceof String text) {
             return canonical(text);

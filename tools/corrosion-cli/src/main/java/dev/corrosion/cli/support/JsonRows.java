@@ -18,7 +18,7 @@ public final class JsonRows {
         return object(row, null);
     }
 
-    /** @param change kind of a change, or null to omit it */
+    /** Returns a row as a JSON object, with the kind of a change unless that is null. */
     public static String object(Row row, @Nullable String change) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
