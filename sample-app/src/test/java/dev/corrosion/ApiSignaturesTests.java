@@ -14,8 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
@@ -33,6 +35,8 @@ class ApiSignaturesTests {
 
     /** Begins the line that javap prints after each member. */
     private static final String DESCRIPTOR = "    descriptor: ";
+
+    private static final Map<Path, JavaClasses> IMPORTED = new HashMap<>();
 
     static List<Path> modules() throws IOException {
         return Project.modules().stream()
@@ -76,7 +80,7 @@ class ApiSignaturesTests {
     }
 
     private static JavaClasses classesOf(Path classes) {
-        return new ClassFileImporter().importPath(classes);
+        return IMPORTED.computeIfAbsent(classes, new ClassFileImporter()::importPath);
     }
 
     private static List<String> signatures(Path classes) {

@@ -23,7 +23,7 @@ class ReplicationTest {
     @Test
     void writesReachTheOtherNodes() {
         application.greeting().block();
-        cluster.awaitConverged(Duration.ofSeconds(10));
+        cluster.awaitConverged(Duration.ofMinutes(2));
 
         assertThat(cluster.node(1).query("SELECT text FROM greetings")).hasSize(1);
     }

@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * An application with an instance on each machine. They write orders, and share the work of shipping them. Counts how often
@@ -84,6 +85,9 @@ final class SharedWork implements Invariant {
     /** Share of calls that fail. */
     double failing;
 
+    /** Time by which the subscription to the marks is behind the database. */
+    Duration marksLag = Duration.ZERO;
+
     SharedWork(World world, Bug bug) {
         this.world = world;
         this.bug = bug;
@@ -105,15 +109,21 @@ final class SharedWork implements Invariant {
     private final class WatchedNode extends SimulatedDeliveryNode {
 
         private final Set<Long> entered = new TreeSet<>();
+        private final NodeRun process;
 
         WatchedNode(NodeRun process) {
             super(world, process);
+            this.process = process;
             seen.put(process, entered);
         }
 
         @Override
         public Flux<SubscriptionEvent> subscribe(Statement statement) {
             Flux<SubscriptionEvent> events = super.subscribe(statement);
+            if (!marksLag.isZero() && statement.sql().contains("FROM corrosion_deliveries")) {
+                return events.flatMapSequential(
+                        event -> Mono.create(sink -> process.schedule(marksLag, () -> sink.success(event))));
+            }
             return statement.equals(ORDERS) || statement.equals(LATER) ? events.doOnNext(this::see) : events;
         }
 

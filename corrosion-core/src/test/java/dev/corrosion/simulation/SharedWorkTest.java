@@ -134,6 +134,24 @@ class SharedWorkTest {
         work.failing = 0.05;
     }
 
+    /** An instance waits ten seconds for a row whose mark seems to be ahead. Its own earlier marks must not cause that. */
+    @Test
+    void latestStateOfARowThatChangesOftenIsNotDelayed() {
+        work.marksLag = Duration.ofMillis(700);
+        world.machines.get(0).start();
+        world.run(Duration.ofSeconds(30));
+        work.changes = 1;
+        for (int round = 0; round < 10; round++) {
+            work.write(INTERVAL);
+            world.run(Duration.ofSeconds(2));
+            work.stopWriting();
+            world.run(Duration.ofSeconds(5));
+
+            assertThat(work.orders()).isOne();
+            assertThat(work.lost()).isEmpty();
+        }
+    }
+
     @Tag("long")
     @Test
     void rollingRestartDeliversOrdersThatHaveLeftOnce() {

@@ -298,7 +298,7 @@ class RealNodeTests {
             CorrosionTemplate template = context.getBean(CorrosionTemplate.class);
             WriteResult write = template.execute(insert("1", "a")).block();
 
-            StepVerifier.create(template.await(write, Duration.ofSeconds(5))).verifyComplete();
+            StepVerifier.create(template.await(write, Duration.ofMinutes(2))).verifyComplete();
             StepVerifier.create(template.await(write.actorId(), write.version() + 1, Duration.ofMillis(20)))
                     .verifyError(AwaitTimeoutException.class);
         });

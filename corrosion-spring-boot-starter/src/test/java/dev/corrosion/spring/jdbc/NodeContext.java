@@ -30,9 +30,11 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Application context whose only {@link DataSource} is that of its node. */
 final class NodeContext {
 
-    /** Options with a short timeout, so that a read that waits for the writer fails its test. */
-    private static final DataSourceOptions OPTIONS =
-            DataSourceOptions.defaults().withWaitTimeout(Duration.ofSeconds(5));
+    /** A transaction outlasts the wait for it, so that a read that waits for the writer fails its test. */
+    private static final DataSourceOptions OPTIONS = DataSourceOptions.defaults()
+            .withTransactionTimeout(Duration.ofHours(1))
+            .withIdleTimeout(Duration.ofHours(1))
+            .withWaitTimeout(Duration.ofMinutes(2));
 
     private NodeContext() {}
 

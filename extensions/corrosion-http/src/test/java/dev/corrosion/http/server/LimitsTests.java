@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -141,9 +143,18 @@ class LimitsTests {
 
     @Test
     void rejectsConcurrentRequestsBeyondLimit() {
-        List<CompletableFuture<HttpResponse<String>>> busy = List.of(
-                CompletableFuture.supplyAsync(() -> node.post("/v1/queries", ENDLESS)),
-                CompletableFuture.supplyAsync(() -> node.post("/v1/queries", ENDLESS)));
+        // These are repeated: one may be the request that is refused, or time out before the other has begun.
+        AtomicBoolean rejected = new AtomicBoolean();
+        Runnable endless = () -> await().pollInSameThread()
+                .ignoreExceptionsInstanceOf(UncheckedIOException.class)
+                .until(() -> {
+                    node.post("/v1/queries", ENDLESS);
+                    return rejected.get();
+                });
+        List<CompletableFuture<Void>> busy = Stream.generate(
+                        () -> CompletableFuture.runAsync(endless, task -> new Thread(task).start()))
+                .limit(2)
+                .toList();
 
         await().untilAsserted(() -> {
             HttpResponse<String> shed = node.post("/v1/queries", "\"SELECT 1\"");
@@ -151,6 +162,7 @@ class LimitsTests {
             assertThat(shed.headers().firstValue("retry-after")).contains("1");
         });
         assertThat(node.get("/v1/health").statusCode()).isEqualTo(200);
+        rejected.set(true);
         busy.forEach(CompletableFuture::join);
         // A request fails if the server closes its idle connection at that moment.
         await().ignoreExceptionsInstanceOf(UncheckedIOException.class).untilAsserted(() -> assertThat(

@@ -20,8 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 @NullUnmarked
 class SlowClientTests {
 
-    private static final String ENDLESS =
-            "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT i FROM n";
+    /** Wide rows fill the buffers of a socket sooner. */
+    private static final String ENDLESS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT i, '"
+            + "x".repeat(2000) + "' FROM n";
 
     @TempDir
     static Path directory;

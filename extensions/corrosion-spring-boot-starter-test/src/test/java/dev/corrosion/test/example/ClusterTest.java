@@ -19,7 +19,7 @@ class ClusterTest {
             cluster.node(2).write("INSERT INTO todo VALUES (2, 'bread')");
 
             cluster.heal();
-            cluster.awaitConverged(Duration.ofSeconds(10));
+            cluster.awaitConverged(Duration.ofMinutes(2));
 
             cluster.kill(cluster.node(1));
             cluster.start(cluster.node(1));

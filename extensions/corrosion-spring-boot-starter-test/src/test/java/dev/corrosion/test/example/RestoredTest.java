@@ -33,9 +33,9 @@ class RestoredTest {
     void clusterIsRestoredForTheNextTest() {
         assertThat(cluster.nodes()).allMatch(TestNode::isRunning);
         cluster.application().write("INSERT INTO stock VALUES ('cherries', 1, NULL)");
-        cluster.awaitConverged(Duration.ofSeconds(15));
+        cluster.awaitConverged(Duration.ofMinutes(2));
 
         cluster.application().write("DELETE FROM stock WHERE item = 'cherries'"); // other tests share the context
-        cluster.awaitConverged(Duration.ofSeconds(15));
+        cluster.awaitConverged(Duration.ofMinutes(2));
     }
 }

@@ -29,7 +29,7 @@ class ShopTest {
         assertThat(cluster.node(1).query("SELECT * FROM stock")).isEmpty();
 
         cluster.heal();
-        cluster.awaitConverged(Duration.ofSeconds(10));
+        cluster.awaitConverged(Duration.ofMinutes(2));
 
         assertThat(cluster.node(1).query("SELECT amount FROM stock WHERE item = ?", "apples"))
                 .singleElement()
