@@ -83,7 +83,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
     /**
      * Starts a periodic check. Does not take ownership of {@code corrosion}.
      *
-     * @param clock measures absences, so it should be a {@link SteadyClock}
+     * @param clock measures absences, so it should be a {@code SteadyClock}
      */
     public AbsentNodeReaper(Corrosion corrosion, Duration reapAfter, Clock clock) {
         this.corrosion = corrosion;

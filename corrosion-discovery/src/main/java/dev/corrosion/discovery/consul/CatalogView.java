@@ -22,7 +22,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * A snapshot of a {@linkplain LiveCatalog#complete complete} catalogue as the entries of Consul's API and of Prometheus' targets,
+ * A snapshot of a complete catalogue as the entries of Consul's API and of Prometheus' targets,
  * for one lookup. Gives the answers of the SQL views. Its lists create each instance when it is read, so that a lookup need not
  * hold all of them. Not thread-safe.
  */
