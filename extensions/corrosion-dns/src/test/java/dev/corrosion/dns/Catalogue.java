@@ -1,5 +1,7 @@
 package dev.corrosion.dns;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogTables;
@@ -8,6 +10,7 @@ import dev.corrosion.dns.catalog.CatalogFollower;
 import dev.corrosion.dns.zone.ZoneOptions;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.test.TestCluster;
+import dev.corrosion.test.TestNode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -26,9 +29,18 @@ public final class Catalogue implements AutoCloseable {
         this.follower = new CatalogFollower(node, discovery, options);
     }
 
-    /** Starts nodes that have the tables of discovery. */
+    /** Starts nodes that have the tables of discovery. Returns when each lists all members and, unless it is alone, is synced. */
     public static TestCluster cluster(int nodes) {
-        return TestCluster.of(nodes).schema(CatalogTables.SCHEMA.sql()).start();
+        TestCluster cluster =
+                TestCluster.of(nodes).seed(1).schema(CatalogTables.SCHEMA.sql()).start();
+        for (TestNode node : cluster.nodes()) {
+            await().until(() ->
+                    (nodes == 1 || node.corrosion().status().activity().sync().synced())
+                            && node.query("SELECT 1 FROM corrosion_members WHERE state = 'ALIVE'")
+                                            .size()
+                                    == nodes);
+        }
+        return cluster;
     }
 
     public static ZoneOptions options() {

@@ -28,6 +28,15 @@ class HostNamesTests {
         return new InetAddress[] {InetAddress.getByName(known.get(host))};
     }
 
+    /** A refresh is dropped while a lookup runs. The start of a second lookup shows that the first has ended. */
+    private void refreshUntilLookedUp(HostNames hosts) {
+        int before = lookups.size();
+        await().until(() -> {
+            hosts.refresh(Set.of("a"));
+            return lookups.size() >= before + 2;
+        });
+    }
+
     @Test
     void keepsAddressesUntilTheyChange() {
         try (HostNames hosts = new HostNames(this::resolve, changes::add)) {
@@ -38,13 +47,12 @@ class HostNamesTests {
             assertThat(hosts.addresses("b")).isEmpty();
 
             known.put("a", "10.0.0.2");
-            hosts.refresh(Set.of("a"));
-            await().untilAsserted(() -> assertThat(changes).containsExactly("a", "a"));
+            refreshUntilLookedUp(hosts);
+            assertThat(changes).containsExactly("a", "a");
             assertThat(hosts.addresses("a")).containsExactly(new byte[] {10, 0, 0, 2});
 
             known.clear();
-            hosts.refresh(Set.of("a"));
-            await().untilAsserted(() -> assertThat(lookups).hasSize(4));
+            refreshUntilLookedUp(hosts);
             assertThat(hosts.addresses("a")).as("while the resolver fails").hasSize(1);
 
             hosts.release("a");

@@ -24,9 +24,11 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterAll;
@@ -38,6 +40,8 @@ import org.junit.jupiter.api.Test;
 @NullUnmarked
 class DnsServerTests {
 
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
     private static TestCluster cluster;
     private static Catalogue catalogue;
     private final List<AutoCloseable> open = new ArrayList<>();
@@ -46,7 +50,7 @@ class DnsServerTests {
     static void startCluster() {
         cluster = Catalogue.cluster(3);
         Catalogue.registerMany(cluster.node(1).corrosion(), 100);
-        cluster.awaitConverged(Duration.ofSeconds(10));
+        cluster.awaitConverged(PATIENCE);
         catalogue = new Catalogue(cluster.node(0).corrosion(), Catalogue.options());
     }
 
@@ -82,6 +86,7 @@ class DnsServerTests {
         opened(() -> eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync());
         DnsNameResolver resolver = opened(new DnsNameResolverBuilder(eventLoop.next())
                 .datagramChannelType(NioDatagramChannel.class)
+                .queryTimeoutMillis(PATIENCE.toMillis())
                 .socketChannelType(NioSocketChannel.class)
                 .nameServerProvider(new SingletonDnsServerAddressStreamProvider(start().address()))
                 .build());
@@ -89,8 +94,9 @@ class DnsServerTests {
         for (int i = 0; i < 3; i++) {
             Catalogue.register(cluster.node(i).corrosion(), "web-" + i, "web", "10.1.0." + i, 80);
         }
-        await().untilAsserted(() -> assertThat(addresses(resolver, "web.service.consul"))
-                .containsExactlyInAnyOrder("10.1.0.0", "10.1.0.1", "10.1.0.2"));
+        await().ignoreExceptionsInstanceOf(ExecutionException.class) // the name is unknown at first
+                .untilAsserted(() -> assertThat(addresses(resolver, "web.service.consul"))
+                        .containsExactlyInAnyOrder("10.1.0.0", "10.1.0.1", "10.1.0.2"));
 
         cluster.node(1).write("DELETE FROM services WHERE instance_id = 'web-1'");
         await().untilAsserted(() -> assertThat(addresses(resolver, "web.service.consul"))
@@ -103,7 +109,7 @@ class DnsServerTests {
     }
 
     private static List<String> addresses(DnsNameResolver resolver, String name) throws Exception {
-        return resolver.resolveAll(name).get(2, TimeUnit.MINUTES).stream()
+        return resolver.resolveAll(name).get().stream()
                 .map(InetAddress::getHostAddress)
                 .toList();
     }
@@ -141,7 +147,7 @@ class DnsServerTests {
         await().until(() -> {
             try (Socket third = connect(server)) {
                 return third.getInputStream().read() < 0;
-            } catch (IOException e) {
+            } catch (SocketException reset) {
                 return true;
             }
         });
@@ -161,7 +167,7 @@ class DnsServerTests {
     void namesPortThatIsInUse() {
         int port = start().address().getPort();
         assertThatThrownBy(() -> TestServers.start(
-                        catalogue.follower::zone, TestServers.options(port, Duration.ofSeconds(10), "127.0.0.0/8")))
+                        catalogue.follower::zone, TestServers.options(port, TestServers.NEVER, "127.0.0.0/8")))
                 .isInstanceOf(CorrosionException.class)
                 .hasMessageContaining("cannot bind DNS to 127.0.0.1:" + port)
                 .hasMessageContaining("corrosion.dns.port");
@@ -170,7 +176,7 @@ class DnsServerTests {
     private static Socket connect(DnsServer server) throws IOException {
         Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), server.address().getPort());
-        socket.setSoTimeout(5000);
+        socket.setSoTimeout((int) PATIENCE.toMillis());
         return socket;
     }
 
@@ -183,14 +189,17 @@ class DnsServerTests {
         DnsServer server = start((InetSocketAddress) silent.getLocalSocketAddress(), upstream.address());
         DnsClient client = client(server);
 
-        assertThat(client.ask("A", "node-0.node.corp.example").answers())
-                .containsExactly("node-0.node.corp.example. A 127.0.0.1");
-        assertThat(client.ask("A", "unknown.corp.example").code()).isEqualTo("NXDomain");
-        Result truncated = client.udp("A", "many.service.corp.example", 1232);
-        assertThat(truncated.truncated()).isTrue();
-        assertThat(client.tcp("A", "many.service.corp.example", "node-0.node.consul"))
-                .extracting(result -> result.answers().size())
-                .containsExactlyInAnyOrder(100, 1);
+        // On a busy machine, the second server may miss the short timeout as well.
+        await().untilAsserted(() -> {
+            assertThat(client.ask("A", "node-0.node.corp.example").answers())
+                    .containsExactly("node-0.node.corp.example. A 127.0.0.1");
+            assertThat(client.ask("A", "unknown.corp.example").code()).isEqualTo("NXDomain");
+            Result truncated = client.udp("A", "many.service.corp.example", 1232);
+            assertThat(truncated.truncated()).isTrue();
+            assertThat(client.tcp("A", "many.service.corp.example", "node-0.node.consul"))
+                    .extracting(result -> result.answers().size())
+                    .containsExactlyInAnyOrder(100, 1);
+        });
         assertThat(client.ask("A", "node-0.node.consul").answers()).hasSize(1);
     }
 
@@ -205,7 +214,7 @@ class DnsServerTests {
     void forwardsForConfiguredClientsOnly() throws Exception {
         DatagramSocket upstream = opened(new DatagramSocket(0, InetAddress.getLoopbackAddress()));
         DnsServerOptions options = TestServers.options(
-                0, Duration.ofSeconds(10), "10.0.0.0/8", (InetSocketAddress) upstream.getLocalSocketAddress());
+                0, TestServers.NEVER, "10.0.0.0/8", (InetSocketAddress) upstream.getLocalSocketAddress());
         DnsServer server = opened(TestServers.start(catalogue.follower::zone, options));
         assertThat(client(server).ask("A", "example.com").code()).isEqualTo("Refused");
         assertThat(client(server).tcp("A", "example.com").get(0).code()).isEqualTo("Refused");

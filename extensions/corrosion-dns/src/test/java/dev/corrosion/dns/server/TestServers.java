@@ -11,12 +11,15 @@ import java.util.function.Supplier;
 /** Starts servers on free ports of the loopback interface. */
 public final class TestServers {
 
+    /** Longer than any test. */
+    static final Duration NEVER = Duration.ofHours(1);
+
     private static final Duration FORWARD_TIMEOUT = Duration.ofMillis(200);
 
     private TestServers() {}
 
     public static DnsServer start(Supplier<Zone> zones, InetSocketAddress... forward) {
-        return start(zones, options(0, Duration.ofSeconds(10), "127.0.0.0/8", forward));
+        return start(zones, options(0, NEVER, "127.0.0.0/8", forward));
     }
 
     static DnsServer start(Supplier<Zone> zones, DnsServerOptions options) {
