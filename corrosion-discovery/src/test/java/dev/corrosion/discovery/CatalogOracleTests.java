@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.build.Tier;
 import dev.corrosion.spring.LiveStreams;
 import java.sql.SQLException;
 import java.util.List;
@@ -25,11 +26,11 @@ class CatalogOracleTests {
     private static final int STEPS = 60;
 
     static LongStream fewSeeds() {
-        return seeds("1..4");
+        return seeds("1..2");
     }
 
     static LongStream manySeeds() {
-        return seeds("5..40");
+        return seeds(Tier.choose("3..8", "3..40"));
     }
 
     private static LongStream seeds(String defaultRange) {
@@ -44,6 +45,7 @@ class CatalogOracleTests {
     }
 
     @Tag("long")
+    @Tag("nightly")
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("manySeeds")
     void clientReturnsSameInstancesAsViewsWithManySeeds(long seed) throws SQLException {

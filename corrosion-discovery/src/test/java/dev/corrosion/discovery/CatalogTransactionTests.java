@@ -9,7 +9,6 @@ import dev.corrosion.Statement;
 import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.spring.LiveStreams;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -63,7 +62,6 @@ class CatalogTransactionTests {
     }
 
     private static void awaitListed(CorrosionDiscovery discovery, int instances) {
-        await().pollInterval(Duration.ofMillis(2))
-                .until(() -> discovery.catalog().service("web").instances().size() == instances);
+        await().until(() -> discovery.catalog().service("web").instances().size() == instances);
     }
 }

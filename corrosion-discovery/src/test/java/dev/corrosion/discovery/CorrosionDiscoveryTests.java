@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -245,7 +246,7 @@ class CorrosionDiscoveryTests {
             var blocking = new FutureTask<>(() -> new CorrosionDiscoveryClient(early, 0).getInstances("mail"));
             Thread caller = new Thread(blocking);
             caller.start();
-            await().until(() -> caller.getState() != Thread.State.RUNNABLE);
+            await().until(() -> caller.getState() == Thread.State.WAITING);
             assertThatThrownBy(early::probe).hasMessageContaining("it is copying");
 
             cluster.write(ServiceRows.instance(thirdNode, "mail", "mail:1", 25));
@@ -261,7 +262,17 @@ class CorrosionDiscoveryTests {
         AtomicBoolean installing = new AtomicBoolean();
         Sinks.Empty<Void> subscriptionsFollow = Sinks.empty();
         Corrosion late = Mockito.mock(Corrosion.class, AdditionalAnswers.delegatesTo(localNode));
-        Mockito.doAnswer(call -> installing.get() ? Optional.of("it is installing a snapshot") : Optional.empty())
+        Thread test = Thread.currentThread();
+        AtomicInteger polls = new AtomicInteger();
+        Mockito.doAnswer(call -> {
+                    if (!installing.get()) {
+                        return Optional.empty();
+                    }
+                    if (!Thread.currentThread().equals(test)) {
+                        polls.incrementAndGet();
+                    }
+                    return Optional.of("it is installing a snapshot");
+                })
                 .when(late)
                 .unavailable();
         Mockito.doAnswer(call -> localNode
@@ -274,7 +285,8 @@ class CorrosionDiscoveryTests {
 
             installing.set(true);
             cluster.write(ServiceRows.instance(thirdNode, "mail", "mail:1", 25));
-            await().untilAsserted(() -> assertThatThrownBy(discovery::probe).hasMessageContaining("installing"));
+            assertThatThrownBy(discovery::probe).hasMessageContaining("installing");
+            await().until(() -> polls.get() >= 2); // the second one shows that the first has had its effect
             installing.set(false);
             assertThat(discovery.currentCatalog()).isEmpty();
             assertThatThrownBy(discovery::probe).hasMessageContaining("it has not been read yet");

@@ -19,8 +19,7 @@ class PartitionTests {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static TestCluster startClusterWithOrdersOnEachNode(int nodes) {
-        TestCluster cluster =
-                TestCluster.of(nodes).schema(CatalogTables.SCHEMA.sql()).start();
+        TestCluster cluster = CatalogClusters.start(nodes);
         for (TestNode node : cluster.nodes()) {
             node.corrosion().write(ServiceRows.instance(node.corrosion(), "orders", node.name(), 80));
         }

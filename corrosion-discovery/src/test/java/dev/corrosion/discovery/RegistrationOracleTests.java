@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
+import dev.corrosion.build.Tier;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
@@ -29,13 +30,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
@@ -68,11 +70,9 @@ class RegistrationOracleTests {
 
     @BeforeEach
     void startAgents() throws IOException {
-        cluster = closing(
-                TestCluster.of(3).seed(1).schema(CatalogTables.SCHEMA.sql()).start());
+        cluster = closing(CatalogClusters.start(3));
         for (TestNode node : cluster.nodes()) {
             Corrosion corrosion = node.corrosion();
-            await().until(() -> corrosion.unavailable().isEmpty());
             HttpApi api = closing(
                     new HttpApi(corrosion, new HttpApiOptions(List.of(), true, HttpApiLimits.DEFAULT), List.of()));
             HttpServer server = closing(HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0)));
@@ -131,9 +131,14 @@ class RegistrationOracleTests {
         await().untilAsserted(() -> assertThat(listed(agents.get(1).discovery)).containsExactly("one 99", "one 1"));
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Tier.choose(2, 6));
+    }
+
     @Tag("long")
+    @Tag("nightly")
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2})
+    @MethodSource("seeds")
     void listsLiveApplicationsOnly(long seed) throws IOException {
         Random random = new Random(seed);
         for (int step = 0; step < 24; step++) {

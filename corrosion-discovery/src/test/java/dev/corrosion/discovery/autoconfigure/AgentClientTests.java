@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
@@ -70,8 +71,9 @@ class AgentClientTests {
 
     private ConfigurableApplicationContext orders(int agent) {
         return run(
-                WebApplicationType.SERVLET,
+                WebApplicationType.NONE,
                 "spring.application.name=orders",
+                "corrosion.discovery.port=8080",
                 "corrosion.agent-timeout=1h", // no stop may wait for it
                 "corrosion.agent=http://127.0.0.1:" + agent);
     }
@@ -137,6 +139,7 @@ class AgentClientTests {
                 assertThat(discovery(second).getInstances("orders")).isEmpty());
     }
 
+    @Tag("long")
     @Test
     void followsAddressOfItsHostWithItsManagementServer() {
         ConfigurableApplicationContext first = agent(0, "127.0.0.2");

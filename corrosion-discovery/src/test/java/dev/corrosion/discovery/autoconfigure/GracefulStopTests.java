@@ -68,7 +68,6 @@ class GracefulStopTests {
                         "corrosion.node.name=" + name,
                         "corrosion.node.data-directory=" + directory.resolve(name),
                         "corrosion.cluster.port=0",
-                        "corrosion.security.secret=a secret for tests only",
                         "corrosion.cluster.host=127.0.0.1",
                         "corrosion.discovery.deregister-delay=" + DELAY.toMillis() + "ms",
                         "corrosion.cluster.bootstrap=" + bootstrap)
@@ -212,7 +211,7 @@ class GracefulStopTests {
         @GetMapping("/slow")
         String slow() throws InterruptedException {
             requestStarted.countDown();
-            return completeRequest.await(1, TimeUnit.MINUTES) ? "done" : "timed out";
+            return completeRequest.await(DELAY.toMinutes(), TimeUnit.MINUTES) ? "done" : "timed out";
         }
 
         @GetMapping("/quick")

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.discovery.FewerAutoConfigurations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ class RealClusterTests {
                 .properties(
                         "spring.application.name=orders",
                         "server.port=0",
+                        FewerAutoConfigurations.ALL,
                         "spring.main.banner-mode=off",
                         "corrosion.node.name=" + name,
                         "corrosion.node.data-directory=" + directory.resolve(name),

@@ -7,6 +7,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
@@ -41,7 +42,7 @@ class SharedDependencyTests {
                 Indicators.class,
                 "corrosion.discovery.port=1",
                 "corrosion.discovery.health.interval=50ms",
-                "corrosion.discovery.health.timeout=" + timeout);
+                "test.health-timeout=" + timeout);
         indicators = context.getBean(Indicators.class);
     }
 
@@ -83,6 +84,7 @@ class SharedDependencyTests {
     @Test
     void namesIndicatorThatHangsAndStillFollowsLiveness(CapturedOutput output) throws SQLException {
         run("100ms");
+        await().until(() -> applications.services("status").equals(List.of("UP"))); // the first check may be slow
         indicators.db = new CompletableFuture<>();
         awaitCalled("timed out", 1);
         await().untilAsserted(() -> assertThat(output.getAll()).containsPattern("WARN.*timed out after 100 ms in db"));

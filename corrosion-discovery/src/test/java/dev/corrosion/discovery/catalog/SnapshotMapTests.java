@@ -5,14 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotMapTests {
 
+    @Tag("long")
+    @Test
+    void behavesLikeCopiesOfHashMapWithManyKeys() {
+        behavesLikeCopiesOfHashMap(20_000);
+    }
+
     /** "Aa" and "BB" have the same hash code. */
     @ParameterizedTest(name = "{0} keys")
-    @ValueSource(ints = {3, 300, 20_000})
+    @ValueSource(ints = {3, 300, 2000})
     void behavesLikeCopiesOfHashMap(int keys) {
         Random random = new Random(keys);
         SnapshotMap<Object> map = SnapshotMap.empty();

@@ -11,6 +11,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.FewerAutoConfigurations;
 import dev.corrosion.discovery.ServiceRows;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -108,7 +109,9 @@ class ConfigServerDiscoveryTests {
     }
 
     private static SpringApplicationBuilder application() {
-        return new SpringApplicationBuilder(App.class).web(WebApplicationType.NONE);
+        return new SpringApplicationBuilder(App.class)
+                .web(WebApplicationType.NONE)
+                .properties(FewerAutoConfigurations.ALL);
     }
 
     private String runAndGetGreeting() {

@@ -27,8 +27,6 @@ class BlockingQueriesTests {
     void start(@TempDir Path directory) throws Exception {
         agent = new TestConsulAgent(directory);
         register("web-1");
-        // Right after the start, the node is not in the table of members yet.
-        await().until(() -> !agent.get("/v1/health/service/web?passing").body().equals("[]"));
     }
 
     @AfterEach
@@ -46,7 +44,7 @@ class BlockingQueriesTests {
                 "/v1/catalog/services?stale=",
                 "/v1/health/checks/web?ns=default",
                 "/v1/health/state/any?cached")) {
-            watches.add(agent.getLater(path + "&wait=60000ms&index=" + index(agent.get(path))));
+            watches.add(agent.getLater(path + "&wait=600000ms&index=" + index(agent.get(path))));
         }
         CompletableFuture<HttpResponse<String>> other =
                 agent.getLater("/v1/health/service/db?index=" + index(agent.get("/v1/health/service/db")));

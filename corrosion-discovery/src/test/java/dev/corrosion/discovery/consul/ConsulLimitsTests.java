@@ -70,6 +70,7 @@ class ConsulLimitsTests {
         }
         assertRefused(register("b", 120_000), "would exceed 4 MiB");
         assertThat(register("a0", 120_000).statusCode()).isEqualTo(200);
+        agent.awaitLookups();
         assertThat(agent.get("/v1/catalog/service/a0").body())
                 .contains("x".repeat(120_000))
                 .endsWith("}]");
@@ -91,9 +92,8 @@ class ConsulLimitsTests {
     }
 
     private HttpResponse<String> register(String name, int tagLength) throws Exception {
-        return agent.put(
-                "/v1/agent/service/register",
-                "{\"Name\": \"" + name + "\", \"Tags\": [\"" + "x".repeat(tagLength) + "\"]}");
+        String body = "{\"Name\": \"" + name + "\", \"Tags\": [\"" + "x".repeat(tagLength) + "\"]}";
+        return agent.send("PUT", "/v1/agent/service/register", body, TestConsulAgent.SECRET);
     }
 
     private static void assertRefused(HttpResponse<String> answer, String reason) {

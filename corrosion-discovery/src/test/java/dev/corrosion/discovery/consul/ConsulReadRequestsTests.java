@@ -1,7 +1,6 @@
 package dev.corrosion.discovery.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Statement;
 import java.net.http.HttpResponse;
@@ -9,8 +8,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,21 +22,27 @@ import org.skyscreamer.jsonassert.JSONCompareMode;
 @NullUnmarked
 class ConsulReadRequestsTests {
 
-    private TestConsulAgent agent;
+    private static TestConsulAgent agent;
 
-    @BeforeEach
-    void start(@TempDir Path directory) throws Exception {
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
         agent = new TestConsulAgent(directory);
         agent.put("/v1/agent/service/register", """
                 {"ID": "web-1", "Name": "web", "Address": "10.0.0.7", "Port": 443, "Tags": ["blue", "v1"],
                  "Meta": {"secure": "true", "zone": "z1"}, "Check": {"Name": "alive", "TTL": "1h", "Status": "passing"}}""");
         agent.put("/v1/agent/service/register", """
                 {"ID": "web-2", "Name": "web", "Address": "10.0.0.8", "Port": 80, "Tags": ["blue"]}""");
-        await().until(() -> !agent.get("/v1/health/service/web?passing").body().equals("[]"));
     }
 
+    /** The tests share one agent. */
     @AfterEach
-    void stop() {
+    void removeRowsOfTest() {
+        agent.node.write(Statement.of("DELETE FROM services WHERE source = ''"));
+        agent.awaitLookups();
+    }
+
+    @AfterAll
+    static void stop() {
         agent.close();
     }
 

@@ -1,7 +1,6 @@
 package dev.corrosion.discovery.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +18,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -64,11 +64,25 @@ class ConsulRecordingTests {
         }
     }
 
+    static Stream<Named<List<JsonNode>>> firstSequence() throws IOException {
+        return sequences().limit(1);
+    }
+
+    static Stream<Named<List<JsonNode>>> furtherSequences() throws IOException {
+        return sequences().skip(1);
+    }
+
+    @Tag("long")
     @ParameterizedTest
-    @MethodSource("sequences")
+    @MethodSource("furtherSequences")
+    void answersAsConsulWithFurtherSeeds(List<JsonNode> steps, @TempDir Path directory) throws Exception {
+        answersAsConsul(steps, directory);
+    }
+
+    @ParameterizedTest
+    @MethodSource("firstSequence")
     void answersAsConsul(List<JsonNode> steps, @TempDir Path directory) throws Exception {
         try (TestConsulAgent agent = new TestConsulAgent(directory)) {
-            await().until(() -> !agent.get("/v1/catalog/nodes").body().equals("[]"));
             String change = "";
             for (JsonNode step : steps) {
                 String path = step.get("path")

@@ -9,6 +9,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.Statement;
+import dev.corrosion.build.Tier;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.FakeCluster;
 import dev.corrosion.discovery.RandomCatalogHistory;
@@ -20,7 +21,6 @@ import dev.corrosion.http.ApiExtension.Call;
 import dev.corrosion.http.ApiResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -64,10 +64,11 @@ class LookupOracleTests {
             "catalog/node/beta");
 
     static LongStream manySeeds() {
-        return LongStream.rangeClosed(3, 20);
+        return LongStream.rangeClosed(2, Tier.choose(4, 20));
     }
 
     @Tag("long")
+    @Tag("nightly")
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("manySeeds")
     void answersFollowTheViewsWithManySeeds(long seed) throws Exception {
@@ -75,7 +76,7 @@ class LookupOracleTests {
     }
 
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2})
+    @ValueSource(longs = 1)
     void answersFollowTheViews(long seed) throws Exception {
         try (FakeCluster cluster = new FakeCluster()) {
             RandomCatalogHistory history = new RandomCatalogHistory(cluster, seed, SERVICES, statement -> {});
@@ -114,10 +115,7 @@ class LookupOracleTests {
     /** Members and instances arrive one after the other, so that a watch may end with the state between them. */
     private static ApiResponse awaitAnswer(
             ConsulAgentApi api, String lookup, CompletableFuture<ApiResponse> watch, String expected) {
-        await().alias(lookup)
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(2))
-                .until(watch::isDone);
+        await().alias(lookup).until(watch::isDone);
         ApiResponse answer = watch.join();
         return text(answer).equals(expected) ? answer : awaitAnswer(api, lookup, watch(api, lookup, answer), expected);
     }
@@ -139,9 +137,7 @@ class LookupOracleTests {
                 transaction.add(Statement.of("UPDATE services SET weight = " + step + " WHERE instance_id = 'i1'"));
                 node.write(transaction.toArray(Statement[]::new));
                 transaction.clear();
-                await().pollDelay(Duration.ofMillis(2))
-                        .pollInterval(Duration.ofMillis(10))
-                        .untilAsserted(() -> assertEqualsViews(node, catalog, description));
+                await().untilAsserted(() -> assertEqualsViews(node, catalog, description));
             }
             assertThat(node.status().subscriptions())
                     .filteredOn(subscription -> subscription.tables().contains("services"))

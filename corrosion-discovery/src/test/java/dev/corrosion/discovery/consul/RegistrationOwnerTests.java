@@ -49,7 +49,6 @@ class RegistrationOwnerTests {
     void start() throws Exception {
         agent = new TestConsulAgent(directory);
         agent.put(REGISTER, WEB);
-        await().until(() -> !agent.get(PASSING).body().equals("[]"));
     }
 
     @AfterEach

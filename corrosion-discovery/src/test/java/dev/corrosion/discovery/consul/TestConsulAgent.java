@@ -23,7 +23,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +67,8 @@ final class TestConsulAgent implements AutoCloseable {
         api = new ConsulAgentApi(node, registry, "default", ConsulAgentApi.DEFAULT_DATACENTER, catalog);
         httpApi = new HttpApi(node, options, List.of(api));
         server = HttpServer.start(httpApi, HttpServerOptions.of("127.0.0.1", 0));
+        // Right after the start, the node is not in the table of members yet.
+        await().until(() -> !catalog.current().nodes().isEmpty());
     }
 
     /** Returns the instance ID of a service in the catalogue. */
@@ -86,15 +87,12 @@ final class TestConsulAgent implements AutoCloseable {
     void awaitLookups() {
         registry.published().block();
         CatalogReader tables = new CatalogReader(node);
-        await().pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(2))
-                .pollInSameThread()
-                .until(() -> {
-                    CatalogView memory = new CatalogView(catalog.current());
-                    return node.query(Statement.of("SELECT namespace FROM services UNION SELECT 'default'")).stream()
-                            .map(row -> String.valueOf(row.get(0)))
-                            .allMatch(namespace -> memory.instances(namespace).equals(tables.instances(namespace)));
-                });
+        await().pollInSameThread().until(() -> {
+            CatalogView memory = new CatalogView(catalog.current());
+            return node.query(Statement.of("SELECT namespace FROM services UNION SELECT 'default'")).stream()
+                    .map(row -> String.valueOf(row.get(0)))
+                    .allMatch(namespace -> memory.instances(namespace).equals(tables.instances(namespace)));
+        });
     }
 
     HttpResponse<String> get(String path) throws Exception {

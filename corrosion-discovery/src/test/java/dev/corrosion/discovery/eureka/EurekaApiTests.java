@@ -375,7 +375,17 @@ class EurekaApiTests {
         agent.node.write(IntStream.range(0, 300)
                 .mapToObj(i -> ServiceRows.instance(agent.node, "service-" + i % 7, "i" + i, 80))
                 .toArray(Statement[]::new));
-        agent.node.write(Statement.of("UPDATE services SET metadata = json_object('k', hex(randomblob(1500)))"));
+        Random random = new Random(1);
+        agent.node.write(IntStream.range(0, 300)
+                .mapToObj(i -> {
+                    byte[] incompressible = new byte[1500];
+                    random.nextBytes(incompressible);
+                    return Statement.of(
+                            "UPDATE services SET metadata = json_object('k', hex(?)) WHERE instance_id = ?",
+                            incompressible,
+                            "i" + i);
+                })
+                .toArray(Statement[]::new));
         assertThat(agent.statuses()).hasSize(300);
 
         for (int i = 0; i < 2; i++) {

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.entry;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Statement;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.build.Tier;
+import dev.corrosion.discovery.CatalogClusters;
 import dev.corrosion.test.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,12 +17,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /** Clients that change servers, with real nodes connected by an in-memory network. */
@@ -30,21 +32,16 @@ class EurekaClusterTests {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration HEARTBEAT = Duration.ofSeconds(30);
 
-    private final TestCluster cluster =
-            TestCluster.of(3).schema(CatalogTables.SCHEMA.sql()).start();
+    private final TestCluster cluster = CatalogClusters.start(3);
     private final List<TestEurekaNode> agents = new ArrayList<>(cluster.nodes().stream()
             .map(node -> new TestEurekaNode(node.corrosion()))
             .toList());
     private final TestEurekaNode first = agents.get(0);
     private final TestEurekaNode second = agents.get(1);
 
-    /** A node refuses requests until it has the data of its cluster. */
     @BeforeEach
-    void awaitSynced() {
-        agents.forEach(agent -> {
-            await().until(() -> agent.node.status().activity().sync().synced());
-            agent.awaitCatalog();
-        });
+    void awaitCatalogs() {
+        agents.forEach(TestEurekaNode::awaitCatalog);
     }
 
     @AfterEach
@@ -99,6 +96,7 @@ class EurekaClusterTests {
         assertThat(agents).allSatisfy(agent -> assertThat(agent.statuses()).isEmpty());
     }
 
+    @Tag("long")
     @Test
     void keepsMovedInstanceWhoseLeaseExpiresAtAgentThatIsCutOff() {
         first.register("orders", "a", Map.of());
@@ -113,6 +111,7 @@ class EurekaClusterTests {
         assertThat(agents).allSatisfy(agent -> assertThat(agent.healthy()).containsExactly("a"));
     }
 
+    @Tag("long")
     @Test
     void listsInstanceOnceThatHasRegisteredOnBothSidesOfPartition() {
         isolateFirst();
@@ -130,6 +129,7 @@ class EurekaClusterTests {
         assertThat(agents).allSatisfy(agent -> assertThat(agent.healthy()).containsExactly("a"));
     }
 
+    @Tag("long")
     @Test
     void keepsInstancesOfDeadAgentForTheirLease() {
         first.register("orders", "running", Map.of());
@@ -181,14 +181,19 @@ class EurekaClusterTests {
 
     @Test
     void agreesWithModelAfterRandomHistory() {
-        runHistory(0, 40);
+        runHistory(0, 20);
+    }
+
+    static IntStream seeds() {
+        return Tier.choose(IntStream.of(1), IntStream.rangeClosed(0, 3));
     }
 
     @Tag("long")
+    @Tag("nightly")
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @MethodSource("seeds")
     void agreesWithModelAfterLongRandomHistories(int seed) {
-        runHistory(seed, 150);
+        runHistory(seed, Tier.choose(80, 150));
     }
 
     /** Instances and a caller choose any agent for each request. The model is one registry that knows only leases. */

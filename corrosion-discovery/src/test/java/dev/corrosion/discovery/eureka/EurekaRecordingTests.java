@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -47,8 +48,23 @@ class EurekaRecordingTests {
         }
     }
 
+    static Stream<Named<List<JsonNode>>> firstSequence() throws IOException {
+        return sequences().limit(1);
+    }
+
+    static Stream<Named<List<JsonNode>>> furtherSequences() throws IOException {
+        return sequences().skip(1);
+    }
+
+    @Tag("long")
     @ParameterizedTest
-    @MethodSource("sequences")
+    @MethodSource("furtherSequences")
+    void answersAsEurekaWithFurtherSeeds(List<JsonNode> steps, @TempDir Path directory) throws Exception {
+        answersAsEureka(steps, directory);
+    }
+
+    @ParameterizedTest
+    @MethodSource("firstSequence")
     void answersAsEureka(List<JsonNode> steps, @TempDir Path directory) throws Exception {
         try (TestEurekaNode agent = new TestEurekaNode(directory)) {
             String change = "";

@@ -61,6 +61,8 @@ final class TestEurekaNode implements AutoCloseable {
 
     TestEurekaNode(Path directory, URI... bridgeUrls) {
         this(Corrosion.open(options(directory).build()), true, false, List.of(bridgeUrls));
+        // Right after the start, the node is not in the table of members yet.
+        await().until(() -> !catalog.current().nodes().isEmpty());
     }
 
     TestEurekaNode(Corrosion node, boolean ownsNode, boolean hasSeeds, List<URI> bridgeUrls) {
@@ -203,14 +205,10 @@ final class TestEurekaNode implements AutoCloseable {
     /** Waits until the catalogue in memory has what is in the tables. */
     void awaitCatalog() {
         CatalogReader tables = new CatalogReader(node);
-        await().pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(2))
-                .pollInSameThread()
-                .untilAsserted(() -> {
-                    assertThat(catalog.problem()).isNull();
-                    assertThat(new CatalogView(catalog.current()).instances("default"))
-                            .isEqualTo(tables.instances("default"));
-                });
+        await().pollInSameThread().untilAsserted(() -> {
+            assertThat(catalog.problem()).isNull();
+            assertThat(new CatalogView(catalog.current()).instances("default")).isEqualTo(tables.instances("default"));
+        });
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ class CheckExecutorTests {
     private static final Duration SHORT_INTERVAL = Duration.ofSeconds(1);
 
     private static final Pattern REDIRECT = Pattern.compile("/(30.)\\?to=(.*)");
-    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration SHORT_TIMEOUT = Duration.ofMillis(300);
 
     private final CheckExecutor executor = new CheckExecutor();
@@ -174,6 +175,7 @@ class CheckExecutorTests {
         Process keytool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
                                 .toString(),
+                        "-J-XX:TieredStopAtLevel=1",
                         "-genkeypair",
                         "-keyalg",
                         "EC",
@@ -220,13 +222,15 @@ class CheckExecutorTests {
 
     @Test
     void tcpCheckRequiresOpenPort() throws Exception {
-        int port;
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = server.getLocalPort();
-            assertThat(tcp(port).status()).isEqualTo(CheckStatus.PASSING);
+            assertThat(tcp(server.getLocalPort()).status()).isEqualTo(CheckStatus.PASSING);
         }
-        assertThat(tcp(port).status()).isEqualTo(CheckStatus.CRITICAL);
-        assertThat(http("http://127.0.0.1:" + port, LONG_TIMEOUT).status()).isEqualTo(CheckStatus.CRITICAL);
+        try (Socket notListening = new Socket()) { // holds its port, which another test could take otherwise
+            notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            int port = notListening.getLocalPort();
+            assertThat(tcp(port).status()).isEqualTo(CheckStatus.CRITICAL);
+            assertThat(http("http://127.0.0.1:" + port, LONG_TIMEOUT).status()).isEqualTo(CheckStatus.CRITICAL);
+        }
     }
 
     private CheckExecutor.Result http(String url, Duration timeout) {

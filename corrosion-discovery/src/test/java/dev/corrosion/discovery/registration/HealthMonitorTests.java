@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @NullUnmarked
 class HealthMonitorTests {
 
-    private static final Duration ONE_MINUTE = Duration.ofMinutes(1);
+    private static final Duration NEVER = Duration.ofHours(1);
     private static final HealthReport UNHEALTHY = new HealthReport(ServiceStatus.DOWN, "db DOWN");
 
     private final List<HealthReport> reports = new CopyOnWriteArrayList<>();
@@ -34,7 +34,7 @@ class HealthMonitorTests {
 
     @Test
     void runsCheckOnRequest() {
-        startMonitor(() -> health, ONE_MINUTE, ONE_MINUTE);
+        startMonitor(() -> health, NEVER, NEVER);
         assertThat(follower.check()).isEqualTo(HealthReport.UP);
         health = UNHEALTHY;
         follower.requestCheck();
@@ -45,7 +45,7 @@ class HealthMonitorTests {
 
     @Test
     void runsChecksPeriodically() {
-        startMonitor(() -> health, Duration.ofMillis(50), ONE_MINUTE);
+        startMonitor(() -> health, Duration.ofMillis(50), NEVER);
         assertThat(follower.check()).isEqualTo(HealthReport.UP);
         health = UNHEALTHY;
         await().until(() -> reports.contains(UNHEALTHY));
@@ -57,8 +57,8 @@ class HealthMonitorTests {
                 () -> {
                     throw new IllegalStateException("the password is 123");
                 },
-                ONE_MINUTE,
-                ONE_MINUTE);
+                NEVER,
+                NEVER);
         assertThat(follower.check().status()).isEqualTo(ServiceStatus.DOWN);
         assertThat(follower.check().detail()).contains("IllegalStateException").doesNotContain("123");
     }
@@ -89,7 +89,7 @@ class HealthMonitorTests {
 
     @Test
     void canBeRestarted() {
-        startMonitor(() -> health, ONE_MINUTE, ONE_MINUTE);
+        startMonitor(() -> health, NEVER, NEVER);
         follower.check();
         follower.stop();
         health = UNHEALTHY;

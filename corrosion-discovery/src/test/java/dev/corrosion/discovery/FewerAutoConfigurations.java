@@ -1,0 +1,42 @@
+package dev.corrosion.discovery;
+
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.AutoConfigurationImportFilter;
+import org.springframework.boot.autoconfigure.AutoConfigurationMetadata;
+import org.springframework.context.EnvironmentAware;
+import org.springframework.core.env.Environment;
+
+/**
+ * Keeps those auto-configurations of Spring out of test applications that have nothing to do with discovery, since they take
+ * much of each start. An application with the property {@link #ALL} gets them all.
+ */
+public final class FewerAutoConfigurations implements AutoConfigurationImportFilter, EnvironmentAware {
+
+    private static final String PROPERTY = "test.all-auto-configurations";
+
+    public static final String ALL = PROPERTY + "=true";
+
+    private static final Pattern UNRELATED = Pattern.compile("org\\.springframework\\..*("
+            + "\\.(micrometer|metrics|cache|restclient|http\\.client|admin|aop|jmx|info|task|audit|beans|condition|env|logging"
+            + "|management|sbom|scheduling|startup|exchanges|mappings|error|hypermedia|security)\\."
+            + "|actuate\\.autoconfigure\\.context\\.|cloud\\.(autoconfigure|config|configuration)\\."
+            + "|Observation|Multipart|DiskSpace|SslHealth|WebSession).*");
+
+    private boolean all;
+
+    @Override
+    public void setEnvironment(Environment environment) {
+        all = environment.getProperty(PROPERTY, Boolean.class, false);
+    }
+
+    @Override
+    public boolean[] match(@Nullable String[] names, AutoConfigurationMetadata metadata) {
+        boolean[] wanted = new boolean[names.length];
+        for (int i = 0; i < names.length; i++) {
+            String name = names[i];
+            wanted[i] = all || name == null || !UNRELATED.matcher(name).matches();
+        }
+        return wanted;
+    }
+}
