@@ -11,6 +11,7 @@ final class FleetFindings {
     enum Check {
         WHOLE_ROWS,
         WRITER_ORDER,
+        ORDER_KEPT,
         STARTS,
         WRITE_WINS,
         SYNCED,

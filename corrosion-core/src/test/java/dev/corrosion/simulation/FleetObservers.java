@@ -22,10 +22,14 @@ final class FleetObservers implements Invariant {
     private static final String OUT_OF_ORDER = "corrosion.versions.out.of.order";
     private static final Duration READINESS_PROBE = Duration.ofMillis(100);
 
+    /** Documented wait for a missing version. Not the constant of the node, which is what is checked. */
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+
     private final Fleet fleet;
     private final World world;
     private final FleetHistory history;
     private final Map<NodeRun, FleetView> lastViews = new HashMap<>();
+    private final Map<NodeRun, Long> holdingSince = new HashMap<>();
     private boolean orderGivenUp;
     private int stops;
 
@@ -35,14 +39,35 @@ final class FleetObservers implements Invariant {
         this.history = fleet.history;
     }
 
-    /** Returns whether any node has reported that it applied versions out of order, which it then passes on. */
+    /** Returns whether any node has applied versions out of order, which it then passes on. */
     boolean isOrderGivenUp() {
-        orderGivenUp = orderGivenUp || world.running().stream().anyMatch(FleetObservers::hasGivenUpOrder);
         return orderGivenUp;
     }
 
-    private static boolean hasGivenUpOrder(NodeRun process) {
-        return process.node().status().counters().getOrDefault(OUT_OF_ORDER, 0L) > 0;
+    /**
+     * The first node that gives up order must have held versions back for {@link #PATIENCE} without a break. The other
+     * bounds of docs/guarantees.md are out of the reach of a fleet. Later nodes may have taken over what the first has
+     * applied.
+     */
+    private void checkPatience(NodeRun process) {
+        if (orderGivenUp) {
+            return;
+        }
+        NodeStatus status = process.node().status();
+        long now = world.time.now();
+        if (status.counters().getOrDefault(OUT_OF_ORDER, 0L) > 0) {
+            orderGivenUp = true;
+            Duration held = Duration.ofNanos(now - holdingSince.getOrDefault(process, now));
+            if (held.compareTo(PATIENCE) < 0) {
+                fleet.findings.add(
+                        Check.ORDER_KEPT, process.machine() + " gives up order after " + held.toMillis() + " ms");
+            }
+        } else if (status.activity().queues().stream()
+                .anyMatch(queue -> queue.name().equals("holdback") && queue.length() > 0)) {
+            holdingSince.putIfAbsent(process, now);
+        } else {
+            holdingSince.remove(process);
+        }
     }
 
     @Override
@@ -57,13 +82,14 @@ final class FleetObservers implements Invariant {
 
     @Override
     public void stopping(NodeRun process) {
-        orderGivenUp |= hasGivenUpOrder(process);
+        holdingSince.remove(process);
         lastViews.remove(process);
         stops++;
     }
 
     @Override
     public void committed(NodeRun process) {
+        checkPatience(process);
         FleetView view = FleetView.of(process, fleet.tables(process.machine()));
         if (!view.equals(lastViews.put(process, view))) {
             String reader = "a query on " + process.machine();
