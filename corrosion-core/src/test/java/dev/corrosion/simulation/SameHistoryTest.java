@@ -5,6 +5,8 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectIteration;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Tier;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -13,9 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.Tag;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -26,7 +27,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
  * Runs tests of the simulation here and in a second JVM, and compares all events. Two runs in one JVM are not enough:
  * they share the order of {@code Set.of} and {@code Map.copyOf}, and the hash codes of enums.
  */
-@Tag("long")
+@LongerAtNight
 class SameHistoryTest {
 
     /** Any test that runs a {@link World} can be added. */
@@ -39,7 +40,6 @@ class SameHistoryTest {
             selectMethod(ListenerNamesTest.class, "applicationsThatSharedANameKeepItsMarks"),
             selectMethod(FirstDeploymentTest.class, "emptyNodesThatStartTogetherSkipTheOldRowsOnly"),
             selectMethod(JoiningTest.class, "installsSnapshotAfterRestartOfPeer"),
-            selectClass(ForgottenActorsTest.class),
             selectClass(ReplacedMachinesTest.class),
             selectClass(RollingUpdateTest.class),
             selectMethod(WorkTest.class, "frequentWritesShareTransactionsOfTheReceiver"),
@@ -48,17 +48,15 @@ class SameHistoryTest {
             selectIteration(selectMethod(RolloutTest.class, "replacedNodesAreAvailableWithAllRowsOnly", "long"), 0),
             selectMethod(RowExpiryTest.class, "oneNodeDeletesAndAnotherTakesOver"),
             selectClass(LongAbsenceTest.class),
-            selectClass(WholeRowsTest.class),
-            selectClass(ShortStorm.class));
+            selectClass(WholeRowsTest.class));
 
-    /** The script of {@link StormTest}, which takes minutes in full. */
-    @ExtendWith(LogsDisabled.class)
-    static class ShortStorm {
-        @Test
-        void runs(@TempDir Path directory) {
-            new Storm(1, 10, directory, null).run();
-        }
-    }
+    /** Scenarios that take ten seconds and more. */
+    private static final List<DiscoverySelector> AT_NIGHT = List.of(
+            selectClass(ForgottenActorsTest.class),
+            selectMethod(StormTest.class, "recoversFromAShortStorm", Path.class.getName()));
+
+    private static final List<DiscoverySelector> CHOSEN = Tier.choose(
+            SCENARIOS, Stream.concat(SCENARIOS.stream(), AT_NIGHT.stream()).toList());
 
     @Test
     void anotherJvmHasTheSameHistories(@TempDir Path here, @TempDir Path there) throws Exception {
@@ -76,8 +74,7 @@ class SameHistoryTest {
             other.destroyForcibly().onExit().join();
         }
 
-        assertThat(SCENARIOS)
-                .allSatisfy(scenario -> assertSameEvents(history(here, scenario), history(there, scenario)));
+        assertThat(CHOSEN).allSatisfy(scenario -> assertSameEvents(history(here, scenario), history(there, scenario)));
     }
 
     private static List<String> command(Path directory) {
@@ -90,7 +87,7 @@ class SameHistoryTest {
                 "-XX:+UnlockExperimentalVMOptions",
                 "-XX:hashCode=0"));
         System.getProperties().stringPropertyNames().stream()
-                .filter(name -> name.endsWith(".seed") || name.endsWith(".seeds"))
+                .filter(name -> name.endsWith(".seed") || name.endsWith(".seeds") || name.equals("test.nightly"))
                 .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
         command.addAll(List.of(
                 "-cp", System.getProperty("java.class.path"), SameHistoryTest.class.getName(), directory.toString()));
@@ -103,7 +100,7 @@ class SameHistoryTest {
     }
 
     private static void recordAll(Path directory) throws IOException {
-        for (DiscoverySelector scenario : SCENARIOS) {
+        for (DiscoverySelector scenario : CHOSEN) {
             SummaryGeneratingListener results = new SummaryGeneratingListener();
             try (PrintWriter events = new PrintWriter(Files.newBufferedWriter(history(directory, scenario)))) {
                 EventLog.recording(events::println, () -> LauncherFactory.create()
@@ -114,17 +111,18 @@ class SameHistoryTest {
                                 results));
             }
             var summary = results.getSummary();
-            // A scenario that fails is reported by its own test, and must have one history all the same.
-            System.out.printf(
-                    "recorded with %d failures in %d ms: %s%n",
-                    summary.getTotalFailureCount(),
-                    summary.getTimeFinished() - summary.getTimeStarted(),
-                    scenario.toIdentifier().orElseThrow());
+            Object name = scenario.toIdentifier().orElseThrow();
+            if (!summary.getFailures().isEmpty()) {
+                throw new AssertionError(
+                        name + " fails", summary.getFailures().get(0).getException());
+            }
+            assertThat(summary.getTestsSucceededCount()).as("tests of %s", name).isPositive();
+            System.out.printf("recorded in %d ms: %s%n", summary.getTimeFinished() - summary.getTimeStarted(), name);
         }
     }
 
     private static Path history(Path directory, DiscoverySelector scenario) {
-        return directory.resolve("history" + SCENARIOS.indexOf(scenario));
+        return directory.resolve("history" + CHOSEN.indexOf(scenario));
     }
 
     private static void assertSameEvents(Path here, Path there) throws IOException {

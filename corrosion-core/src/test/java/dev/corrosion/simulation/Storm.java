@@ -54,7 +54,7 @@ final class Storm {
     private final int divisor;
     private long extra;
 
-    /** @param divisor by which the rows and the phases are reduced; the bounds are checked only with 1 */
+    /** @param divisor by which the rows and the phases are reduced */
     Storm(long seed, int divisor, Path directory, @Nullable Consumer<String> trace) {
         this.divisor = divisor;
         Settings settings = new Settings(
@@ -94,9 +94,7 @@ final class Storm {
             runScript();
             Phase after = phase("after the storm", Duration.ofSeconds(100));
             Duration agreed = agree();
-            if (divisor == 1) {
-                validate(calm, after);
-            }
+            validate(calm, after);
             return report(agreed);
         } finally {
             world.close();
@@ -125,7 +123,8 @@ final class Storm {
         phase("the partition heals", Duration.ofSeconds(10));
         noteProgress();
         crash(2);
-        phase("the last third crashes and restarts", DOWN.plus(RECOVERY));
+        // A restart and the recovery take as long in a short storm.
+        phase("the last third crashes and restarts", DOWN.plus(RECOVERY).multipliedBy(divisor));
     }
 
     private void noteProgress() {
@@ -150,7 +149,8 @@ final class Storm {
         if (now.p99().compareTo(usual.p99().multipliedBy(MAX_SLOWDOWN)) > 0) {
             throw new AssertionError("after the storm: " + now + ", before: " + usual);
         }
-        if (copies() != 1) {
+        // The database of a short storm is small enough to be fetched by versions.
+        if (copies() > 1 || (copies() == 0 && divisor == 1)) {
             throw new AssertionError(copies() + " nodes have fetched a copy, one had lost its disk");
         }
         Map<String, String> keys = new TreeMap<>(World.KEYS);

@@ -6,14 +6,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
 @ExtendWith(LogsDisabled.class)
 class StormTest {
 
     private static final long SEED = Long.getLong("storm.seed", 1);
 
+    @Tag("nightly")
     @Test
     void recoversWithoutLossOrSlowdown(@TempDir Path directory) {
-        System.out.println("storm: " + new Storm(SEED, 1, directory, null).run().replace("\n", "\nstorm: "));
+        run(1, directory);
+    }
+
+    @Tag("long")
+    @Test
+    void recoversFromAShortStorm(@TempDir Path directory) {
+        run(10, directory);
+    }
+
+    private static void run(int divisor, Path directory) {
+        System.out.println(
+                "storm: " + new Storm(SEED, divisor, directory, null).run().replace("\n", "\nstorm: "));
     }
 }
