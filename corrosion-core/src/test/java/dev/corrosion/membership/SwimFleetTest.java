@@ -10,17 +10,13 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Measures speed and accuracy of the failure detector in large clusters, and prints the figures with their seeds. Long
- * runs need {@code -Dswim.full=true}.
+ * Measures speed and accuracy of the failure detector in large clusters, and prints the figures with their seeds.
  */
 class SwimFleetTest {
-
-    private static final String FULL = "swim.full";
 
     @Test
     void detectsCrashWithinFiveSecondsInHundredNodes() {
@@ -28,7 +24,7 @@ class SwimFleetTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = FULL, matches = "true")
+    @Tag("nightly")
     void detectsCrashWithinFifteenSecondsInThousandNodes() {
         assertThat(slowestDetection(100, 20, 5)).isLessThanOrEqualTo(Duration.ofSeconds(5));
         assertThat(slowestDetection(1000, 2, 10)).isLessThanOrEqualTo(Duration.ofSeconds(15));
@@ -41,7 +37,7 @@ class SwimFleetTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = FULL, matches = "true")
+    @Tag("nightly")
     void declaresNobodyDownDuringADayOfPacketLoss() {
         assertThat(falseDowns(1000, 0.05, Duration.ofHours(24), 1)).isZero();
     }
@@ -54,7 +50,7 @@ class SwimFleetTest {
     }
 
     @ParameterizedTest
-    @EnabledIfSystemProperty(named = FULL, matches = "true")
+    @Tag("nightly")
     @CsvSource({"100, 2, 500, 3000, 10", "100, 2, 1000, 6000, 10", "1000, 1, 1000, 6000, 3"})
     void reducesFalseDownsForAnyPauseAndClusterSize(int size, long seed, long minPause, long maxPause, int minutes) {
         assertThat(falseDownReduction(size, seed, minPause, maxPause, Duration.ofMinutes(minutes)))

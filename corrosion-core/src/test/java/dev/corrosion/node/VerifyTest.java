@@ -329,7 +329,8 @@ class VerifyTest {
             for (Corrosion node : List.of(a, b, c)) {
                 running.add(writers.submit(() -> writeUntil(stop, node)));
             }
-            for (int round = 0; round < Tier.choose(1, 6); round++) {
+            // How many rows differ at a moment depends on the speed of the writers.
+            for (int round = 0; round < Tier.choose(2, 6) || (round < 100 && bytesPerRound() <= 1000); round++) {
                 verify(a, b);
                 verify(b, a);
                 verify(a, c);
@@ -346,13 +347,17 @@ class VerifyTest {
             assertThat(counter(node, "rows.diverged")).isZero();
             assertThat(node.status().warnings()).isEmpty();
         }
-        assertThat(counter(a, "bytes") / counter(a, "rounds"))
+        assertThat(bytesPerRound())
                 .as("bytes per round, which must include rows that differ")
                 .isGreaterThan(1000);
         awaitEqualLedgers();
         long before = counter(a, "bytes");
         assertThat(verify(a, b, "todo").diverged()).isZero();
         assertThat(counter(a, "bytes") - before).isLessThan(150);
+    }
+
+    private long bytesPerRound() {
+        return counter(a, "bytes") / counter(a, "rounds");
     }
 
     /** The pause between two looks at a row lets versions in transit arrive. */

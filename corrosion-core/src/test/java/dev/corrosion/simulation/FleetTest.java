@@ -39,7 +39,7 @@ class FleetTest {
     static LongStream manySeeds() {
         return Seeds.few(
                 "simulation",
-                LongStream.concat(LongStream.rangeClosed(1, Tier.choose(6, 30)), LongStream.of(FAILED))
+                LongStream.concat(LongStream.rangeClosed(1, Tier.choose(2, 30)), LongStream.of(FAILED))
                         .toArray());
     }
 
@@ -70,7 +70,7 @@ class FleetTest {
 
     static LongStream seedsWithOptions() {
         return Seeds.few(
-                "simulation", LongStream.rangeClosed(3, Tier.choose(5, 14)).toArray());
+                "simulation", LongStream.rangeClosed(3, Tier.choose(4, 14)).toArray());
     }
 
     @Test

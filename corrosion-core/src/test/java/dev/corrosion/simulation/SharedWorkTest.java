@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Tier;
 import dev.corrosion.node.SimulatedNode;
 import dev.corrosion.query.Seeds;
 import dev.corrosion.simulation.SharedWork.Bug;
@@ -311,7 +312,7 @@ class SharedWorkTest {
 
     /** Orders leave the result only with even seeds. */
     static LongStream partitionSeeds() {
-        return Seeds.upTo("sharedWork", 2, 4);
+        return Seeds.few("sharedWork", Tier.choose(new long[] {2}, new long[] {1, 2, 3, 4}));
     }
 
     @Tag("long")
@@ -335,15 +336,16 @@ class SharedWorkTest {
     }
 
     /** Prints the share of the traffic. */
-    @Tag("long")
+    @LongerAtNight
     @Test
     void costsLessThanHalfOfTheChangesAndNothingWithoutThem() {
+        Duration window = Duration.ofSeconds(Tier.choose(4, 20));
         TrafficPeak traffic = new TrafficPeak();
         start(5, Bug.NONE);
         work.stopWriting();
         world.run(RECOVERY);
         world.watch(traffic);
-        world.run(Duration.ofSeconds(20));
+        world.run(window);
         long idle = traffic.all();
         long versions = versions();
         traffic.reset();
@@ -353,16 +355,18 @@ class SharedWorkTest {
         traffic.reset();
         work.changes = 0;
         work.write(Duration.ofMillis(2));
-        world.run(Duration.ofSeconds(20));
+        world.run(window);
         long shared = traffic.all() - idle;
 
         work.stopSharing();
-        world.run(Duration.ofSeconds(5));
+        world.run(window.dividedBy(4));
         traffic.reset();
-        world.run(Duration.ofSeconds(20));
+        world.run(window);
         long alone = traffic.all() - idle;
         double share = (double) (shared - alone) / alone;
-        System.out.printf("500 orders a second: %d bytes/s, and %.0f %% more to share them%n", alone / 20, share * 100);
+        System.out.printf(
+                "500 orders a second: %d bytes/s, and %.0f %% more to share them%n",
+                alone / window.toSeconds(), share * 100);
         assertThat(share).isBetween(0.0, 0.5);
     }
 

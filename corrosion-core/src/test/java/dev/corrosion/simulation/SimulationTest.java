@@ -19,7 +19,7 @@ class SimulationTest {
     /** Seeds that are simulated quickly and together cover all kinds of faults. */
     private static final long[] FEW = {3, 5, 1121};
 
-    private static final int IN_CI = 8;
+    private static final int IN_CI = 2;
     private static final int NIGHTLY = 30;
     private static final int RANDOM = 15;
 

@@ -104,6 +104,12 @@ class ReplacedNodesTest {
 
     @Tag("long")
     @Test
+    void nothingGrowsInAMonth() throws SQLException {
+        simulate(30, NODES);
+    }
+
+    @Tag("nightly")
+    @Test
     void nothingGrowsInAYear() throws SQLException {
         simulate(365, NODES);
     }
