@@ -2,6 +2,8 @@ package dev.corrosion.crdt.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Tier;
 import dev.corrosion.crdt.PackedKey;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,9 +11,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,13 +50,13 @@ class CrSqliteConformanceTest {
 
     @Test
     void matchesCrSqliteInDirectedCases(@TempDir Path directory) {
-        replayAll("directed.jsonl", directory);
+        replayAll("directed.jsonl", 1, directory);
     }
 
-    @Tag("long")
+    @LongerAtNight
     @Test
     void matchesCrSqliteInRandomHistories(@TempDir Path directory) {
-        replayAll("random.jsonl.gz", directory);
+        replayAll("random.jsonl.gz", Tier.choose(4, 1), directory);
     }
 
     @Test
@@ -95,9 +97,14 @@ class CrSqliteConformanceTest {
         expect("unpacked " + line, true, PackedKey.unpack(packed).equals(List.of(text)));
     }
 
-    private void replayAll(String file, Path directory) {
+    /** @param every 1 for all vectors, 2 for every second, and so on */
+    private void replayAll(String file, int every, Path directory) {
         int before = mismatches.size();
+        AtomicInteger line = new AtomicInteger();
         Vectors.read(file, vector -> {
+            if (line.getAndIncrement() % every != 0) {
+                return;
+            }
             vectors++;
             if (vector.get("config").get("recursive_triggers").intValue() != 1) {
                 skipped++;
