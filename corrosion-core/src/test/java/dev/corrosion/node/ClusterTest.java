@@ -246,7 +246,7 @@ class ClusterTest {
     void reportsDuplicateActorIdOnBothNodes() throws IOException {
         Corrosion a = cluster.start("a");
         Corrosion original = cluster.start("original");
-        awaitMembers(a, 1);
+        awaitCluster(a, original);
         cluster.stop(original);
         Files.createDirectories(cluster.database("copy").getParent());
         Files.copy(cluster.database("original"), cluster.database("copy"));

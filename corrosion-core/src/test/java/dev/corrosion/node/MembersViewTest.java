@@ -52,6 +52,7 @@ class MembersViewTest {
         await().until(() -> Map.of("a in fra", "ALIVE").equals(states.get()));
         Corrosion b = start("b", "nrt");
         await().until(() -> Map.of("a in fra", "ALIVE", "b in nrt", "ALIVE").equals(states.get()));
+        awaitMembers(b, 1); // it tells only the members that it knows
         cluster.stop(b);
         await().until(() -> Map.of("a in fra", "ALIVE", "b in nrt", "LEFT").equals(states.get()));
         subscription.dispose();
