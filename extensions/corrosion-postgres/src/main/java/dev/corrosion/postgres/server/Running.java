@@ -83,21 +83,25 @@ final class Running {
             return;
         }
         reason = why;
-        Statement used = statement;
-        if (used == null) {
-            running.interrupt();
-            return;
-        }
-        try {
-            used.cancel();
-        } catch (SQLException e) {
-            log.debug("Failed to cancel a statement: {}", e.toString());
-        }
+        cancelStatement();
         running.interrupt(); // it may wait for the writer
     }
 
+    private void cancelStatement() {
+        try {
+            if (statement != null) {
+                statement.cancel();
+            }
+        } catch (SQLException e) {
+            log.debug("Failed to cancel a statement: {}", e.toString());
+        }
+    }
+
+    /** Called periodically. It repeats a cancellation, which JDBC ignores if the statement has not begun. */
     synchronized void cancelIfLate() {
-        if (thread != null && System.nanoTime() - deadline > 0) {
+        if (reason != null) {
+            cancelStatement();
+        } else if (thread != null && System.nanoTime() - deadline > 0) {
             cancel("the statement exceeded its timeout");
         } else if (lockDeadline != null && System.nanoTime() - lockDeadline > 0) {
             cancel(LOCKED);
