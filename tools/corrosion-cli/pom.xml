@@ -14,7 +14,6 @@
 
   <properties>
     <java.module.name>dev.corrosion.cli</java.module.name>
-    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
@@ -62,16 +61,6 @@
     <dependency>
       <groupId>dev.corrosion</groupId>
       <artifactId>corrosion-discovery</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.corrosion</groupId>
-      <artifactId>corrosion-console</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-health</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -46,6 +46,7 @@ class DevelopmentModeTests {
     }
 
     @Test
+    @Tag("long")
     void applicationsThatStartTogetherInOneDirectoryFindEachOther() throws IOException {
         Application orders = start("project", "orders");
         Application stock = start("project", "stock");

@@ -35,6 +35,7 @@ import javax.naming.Context;
 import javax.naming.ServiceUnavailableException;
 import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
@@ -59,6 +60,7 @@ class UnsyncedAgentTests {
     }
 
     @Test
+    @Tag("long")
     void refusesUntilItHasTheData() throws Exception {
         try (ConfigurableApplicationContext source = run("source", "", context -> {})) {
             register(source, "db");

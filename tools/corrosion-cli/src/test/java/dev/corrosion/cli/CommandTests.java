@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,7 +81,11 @@ class CommandTests {
         Result command = agent.run("querry", "SELECT 1");
         assertThat(command.status()).isEqualTo(2);
         assertThat(command.err()).contains("Did you mean").contains("query");
+    }
 
+    @Tag("long")
+    @Test
+    void explainsThatNoAgentAnswers() {
         Result agentMissing = TestAgent.runWithoutAgent("members", "--agent=http://127.0.0.1:1");
         assertThat(agentMissing.status()).isEqualTo(1);
         assertThat(agentMissing.err()).contains("no agent answers at [http://127.0.0.1:1]", "or correct --agent");

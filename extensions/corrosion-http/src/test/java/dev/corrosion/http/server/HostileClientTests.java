@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,6 +84,7 @@ class HostileClientTests {
     }
 
     @Test
+    @Tag("long")
     void closesConnectionWithSlowHeader() throws Exception {
         try (Socket socket = connect()) {
             send(socket, "GET /v1/health HTTP/1.1\r\nX: ");
@@ -92,6 +94,7 @@ class HostileClientTests {
     }
 
     @Test
+    @Tag("long")
     void closesConnectionWithSlowBody() throws Exception {
         try (Socket socket = connect()) {
             send(

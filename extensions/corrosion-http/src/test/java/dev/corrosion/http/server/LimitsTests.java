@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,10 +100,15 @@ class LimitsTests {
     }
 
     @Test
-    void limitsHeadersAndClosesSilentConnections() throws IOException {
+    void limitsHeaders() throws IOException {
         assertThat(raw("GET /v1/health HTTP/1.1\r\nHost: localhost\r\nX: " + "x".repeat(5000) + "\r\n\r\n"))
                 .startsWith("HTTP/1.1 431");
         assertThat(raw("GET /" + "x".repeat(5000) + " HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 414");
+    }
+
+    @Tag("long")
+    @Test
+    void closesSilentConnections() throws IOException {
         assertThat(raw()).isEmpty();
         assertThat(raw("GET /v1/health HTTP/1.1\r\nHo")).isEmpty();
     }
@@ -242,6 +248,7 @@ class LimitsTests {
     }
 
     @Test
+    @Tag("long")
     void closesConnectionThatDoesNotRead() throws Exception {
         node.corrosion.write(Statement.of("INSERT INTO todo (id, data) VALUES (1, zeroblob(1000000))"));
         try (Socket socket = new Socket()) {

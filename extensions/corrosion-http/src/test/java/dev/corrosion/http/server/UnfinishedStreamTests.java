@@ -80,6 +80,12 @@ class UnfinishedStreamTests {
         }
     }
 
+    @Test
+    void omitsLastChunkOfSubscription() throws Exception {
+        omitsLastChunkInHttp11("/v1/subscriptions", QUERY, stopping -> stopping.server.close());
+    }
+
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("interruptedStreams")
     void omitsLastChunkInHttp11(String path, String body, Consumer<TestServer> end) throws Exception {

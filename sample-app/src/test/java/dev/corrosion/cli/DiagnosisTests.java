@@ -23,6 +23,8 @@ import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
 import dev.corrosion.spring.actuate.AgentHealthIndicator;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.lang.reflect.Proxy;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -178,7 +180,7 @@ class DiagnosisTests {
         HealthIndicator ofNode = new CorrosionHealthIndicator(node);
         try (CorrosionClient client = connect(OPERATOR)) {
             await().untilAsserted(() -> {
-                TestAgent.Result status = run("status");
+                Result status = run("status");
                 assertThat(status.status()).as(status.err()).isEqualTo(exitCode);
                 assertThat(status.out()
                                 .lines()
@@ -222,8 +224,16 @@ class DiagnosisTests {
                 node.actorId()));
     }
 
-    private TestAgent.Result run(String command) {
-        return TestAgent.runWithoutAgent(command, "--agent=" + address(), "--token=" + OPERATOR);
+    private record Result(int status, String out, String err) {}
+
+    private Result run(String command) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int status = CorrosionCommand.create()
+                .setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(err, true))
+                .execute(command, "--agent=" + address(), "--token=" + OPERATOR);
+        return new Result(status, out.toString(), err.toString());
     }
 
     private CorrosionClient connect(String token) {
