@@ -13,6 +13,7 @@
 
   <properties>
     <java.module.name>dev.corrosion.core</java.module.name>
+    <maven.compiler.proc>none</maven.compiler.proc>
     <test.forks>3</test.forks>
     <test.has-long>true</test.has-long>
   </properties>

@@ -14,7 +14,7 @@
 
   <properties>
     <java.module.name>dev.corrosion.http</java.module.name>
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
     <test.has-long>true</test.has-long>
   </properties>
 

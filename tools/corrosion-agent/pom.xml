@@ -14,6 +14,7 @@
 
   <properties>
     <java.module.name>dev.corrosion.agent</java.module.name>
+    <test.has-long>true</test.has-long>
   </properties>
 
   <dependencies>

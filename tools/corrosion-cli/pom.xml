@@ -14,6 +14,8 @@
 
   <properties>
     <java.module.name>dev.corrosion.cli</java.module.name>
+    <test.forks>2</test.forks>
+    <test.has-long>true</test.has-long>
   </properties>
 
   <dependencies>

@@ -114,6 +114,7 @@ class CertificatesTest {
     }
 
     @Test
+    @Tag("long")
     void permitsWritesByTagsOfCertificatesOnly() {
         Corrosion a = start("a", Pki.files(pki.issue("one", "a", "--tags", "ops")));
         WriteRule byTag = new WriteRule(List.of("label"), Set.of(), Set.of("ops"));

@@ -34,6 +34,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -127,6 +128,7 @@ class MixedVersionsTest {
     }
 
     @Test
+    @Tag("long")
     void ignoresAndCountsUnknownFieldsAndMessages() {
         Corrosion node = cluster.start("node", SECRET);
         ActorId id = new ActorId(UUID.randomUUID());

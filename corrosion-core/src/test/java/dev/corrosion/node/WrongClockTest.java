@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WrongClockTest {
 
     @Test
+    @Tag("long")
     void warnsOfMemberFromTheFutureUntilItRestarts(@TempDir Path directory) {
         try (TestCluster cluster = new TestCluster(directory)) {
             Corrosion right = cluster.start("right");

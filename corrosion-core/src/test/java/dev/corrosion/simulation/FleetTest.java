@@ -10,6 +10,7 @@ import dev.corrosion.query.Seeds;
 import dev.corrosion.simulation.FleetFindings.Check;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +75,7 @@ class FleetTest {
     }
 
     @Test
+    @Tag("long")
     void findsPlantedBugs() {
         PlantedBug bugs = new PlantedBug() {
             @Override

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -50,6 +51,7 @@ class AddressSocketsTest {
     }
 
     @Test
+    @Tag("long")
     void followsAddedAndRemovedAddresses() {
         try (TestNode all = openOnAllAddresses("127.0.0.1");
                 TestNode a = TestNode.open(

@@ -101,6 +101,7 @@ class HostilePeerTest {
     }
 
     @Test
+    @Tag("long")
     void limitsIncompleteHandshakes() throws Exception {
         close();
         open(LONG_TIMEOUT, Duration.ofSeconds(2));

@@ -29,6 +29,7 @@ class LostPeerTest {
     }
 
     @Test
+    @Tag("long")
     void detectsLostPeerBeforeIdleTimeout() throws Exception {
         try (TestNode b = TestNode.open();
                 Relay relay = new Relay(b.address());

@@ -155,6 +155,7 @@ class EurekaClusterTests {
     }
 
     @Test
+    @Tag("long")
     void keepsLastResortWhileCutOffAndRestoresBothSidesWithoutRegistration() {
         first.register("orders", "minority", Map.of());
         second.register("stock", "majority", Map.of());

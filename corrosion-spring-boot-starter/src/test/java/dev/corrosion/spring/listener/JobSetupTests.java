@@ -219,6 +219,7 @@ class JobSetupTests {
     }
 
     @Test
+    @Tag("long")
     void longJobDoesNotHoldUpOthersAndFailuresReachTheErrorHandler() {
         List<Throwable> handled = new CopyOnWriteArrayList<>();
         ThreadPoolTaskScheduler oneThread = new ThreadPoolTaskScheduler();

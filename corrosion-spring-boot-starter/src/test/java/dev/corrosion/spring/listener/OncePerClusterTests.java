@@ -11,6 +11,7 @@ import dev.corrosion.spring.autoconfigure.CorrosionListenerAutoConfiguration;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.reactivestreams.Publisher;
@@ -176,6 +177,7 @@ class OncePerClusterTests {
     }
 
     @Test
+    @Tag("long")
     void namesBelongToTheApplicationUnlessItGivesAGroup() {
         Statement names = Statement.of("SELECT listener FROM corrosion_listeners");
         runner("a", Cleanup.class)

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -212,6 +213,7 @@ class TestIsolationTests {
 
     @ParameterizedTest
     @ValueSource(classes = {Plain.class, InMemory.class})
+    @Tag("long")
     void needsNeitherSecretNorAddressNorBackupsOfProduction(Class<?> test) throws IOException {
         String properties = String.join(
                 "\n",

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.Logger;
@@ -59,6 +60,7 @@ class TestClusterTest {
     }
 
     @Test
+    @Tag("long")
     void partitionedNodesConvergeAfterHealing(TestCluster cluster) {
         TestNode one = cluster.node(0);
         TestNode two = cluster.node(1);

@@ -193,6 +193,7 @@ class TemplateTests {
     }
 
     @Test
+    @Tag("long")
     void repeatsFailedCommandInNextRun() throws IOException {
         String task = failingOnce("false");
 
@@ -227,6 +228,7 @@ class TemplateTests {
     }
 
     @Test
+    @Tag("long")
     void endsHangingCommandWithItsChildren() throws IOException {
         String seconds = "3600." + ProcessHandle.current().pid();
         String task = failingOnce("{ sleep " + seconds + "; true; }");

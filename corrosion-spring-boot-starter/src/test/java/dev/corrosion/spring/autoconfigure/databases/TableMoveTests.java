@@ -145,6 +145,7 @@ class TableMoveTests {
     }
 
     @Test
+    @Tag("long")
     void waitsForTheFormerReleaseAndReportsLaterWrites() {
         ConfigurableApplicationContext former = cluster.start("shop-1", ORDERS);
         ConfigurableApplicationContext other = cluster.start("import-1", ORDERS);
