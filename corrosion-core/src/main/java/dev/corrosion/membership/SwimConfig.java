@@ -32,11 +32,6 @@ public record SwimConfig(MembershipOptions options, int maxPacketBytes) {
         }
     }
 
-    /** Returns the configuration with default options. */
-    public static SwimConfig defaults(int maxPacketBytes) {
-        return new SwimConfig(MembershipOptions.DEFAULT, maxPacketBytes);
-    }
-
     /**
      * Returns {@code probeInterval * (log10(n) - 1)} in nanoseconds within the configured limits; small clusters have
      * an interval of their own.

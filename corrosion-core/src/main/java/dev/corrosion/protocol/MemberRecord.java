@@ -31,12 +31,6 @@ public record MemberRecord(
     /** Maximum length of a name, so that a datagram has room for several records. */
     public static final int MAX_NAME_BYTES = 64;
 
-    /** Creates the record of a member whose region is unknown. */
-    public MemberRecord(
-            ActorId id, String name, InetSocketAddress address, long startedAt, long incarnation, Member.State state) {
-        this(id, name, "", address, startedAt, incarnation, state);
-    }
-
     public MemberRecord with(Member.State state) {
         return with(state, incarnation);
     }

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,11 +19,6 @@ public interface Database extends AutoCloseable {
 
     /** Maximum size of a value, and of a row, on the writer connection. */
     int MAX_ROW_BYTES = MAX_VALUE_BYTES + ENVELOPE_BYTES;
-
-    /** Opens the file with {@link DatabaseOptions#DEFAULTS}. */
-    static Database open(Path file, ConnectionSetup setup) {
-        return open(file, DatabaseOptions.DEFAULTS, setup);
-    }
 
     /**
      * Opens the file, or creates it and its directories, and lets the setup prepare the writer connection.
@@ -138,14 +132,6 @@ public interface Database extends AutoCloseable {
             DatabaseBackup.copy(connection, target, progress, bytes());
         }
     }
-
-    /**
-     * Checks the whole file for damage with {@code PRAGMA quick_check}. The duration is proportional to its size. The
-     * check holds one snapshot, so under many writes it may be cancelled like any long read.
-     *
-     * @return the damage as reported by SQLite; empty if there is none
-     */
-    List<String> verify();
 
     /**
      * Opens a read-only connection for {@link PausableReaders}. The caller closes it.

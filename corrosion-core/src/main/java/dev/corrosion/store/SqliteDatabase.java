@@ -12,7 +12,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -243,18 +242,6 @@ final class SqliteDatabase implements Database {
                     .join();
         } finally {
             files.checkpointing(false);
-        }
-    }
-
-    @Override
-    public List<String> verify() {
-        try {
-            return readers.read(DatabaseBackup::quickCheck, DatabaseOptions.MAX_TIMEOUT);
-        } catch (CorrosionException e) {
-            if (SqlErrors.isFatal(e)) {
-                return List.of(String.valueOf(e.getMessage()));
-            }
-            throw e;
         }
     }
 

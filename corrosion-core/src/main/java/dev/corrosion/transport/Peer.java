@@ -15,11 +15,6 @@ import java.net.InetSocketAddress;
  */
 public record Peer(ActorId actorId, InetSocketAddress address, Credentials credentials, Software software) {
 
-    /** Creates a peer with the software of this node, whose certificate contains only the actor. */
-    public Peer(ActorId actorId, InetSocketAddress address) {
-        this(actorId, address, Credentials.of(actorId), Software.current());
-    }
-
     /** Returns whether the peer understands messages and fields of this feature. */
     public boolean understands(Feature feature) {
         return software.understands(feature);

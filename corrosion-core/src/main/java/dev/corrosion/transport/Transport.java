@@ -42,11 +42,6 @@ public interface Transport extends AutoCloseable {
      */
     void sendDatagram(InetSocketAddress to, Payload payload);
 
-    /** Sends a datagram that every version understands. */
-    default void sendDatagram(InetSocketAddress to, byte[] payload) {
-        sendDatagram(to, Payload.of(payload));
-    }
-
     /**
      * Sends a frame. Frames to the same peer arrive in order. If the peer is unreachable or too many bytes are queued
      * for it, the frame is dropped and {@link TransportListener#onShed(InetSocketAddress)} is called. If the peer does
@@ -56,21 +51,11 @@ public interface Transport extends AutoCloseable {
      */
     void sendFrame(InetSocketAddress to, Payload frame);
 
-    /** Sends a frame that every version understands. */
-    default void sendFrame(InetSocketAddress to, byte[] frame) {
-        sendFrame(to, Payload.of(frame));
-    }
-
     /**
      * Sends a request on a separate stream and passes the response to the handler. Fails if the peer does not
      * understand the request.
      */
     void exchange(InetSocketAddress to, Payload request, ExchangeHandler handler);
-
-    /** Sends a request that every version understands. */
-    default void exchange(InetSocketAddress to, byte[] request, ExchangeHandler handler) {
-        exchange(to, Payload.of(request), handler);
-    }
 
     /** Returns whether the peer at an address has announced a feature; false if there is no link to it. */
     default boolean understands(InetSocketAddress to, Feature feature) {

@@ -68,7 +68,9 @@ class ChangedQueryTest {
                             3,
                             Duration.ofSeconds(1),
                             Duration.ofSeconds(1),
-                            Duration.ZERO),
+                            Duration.ZERO,
+                            "",
+                            DeliveryOptions.Kind.ALL_ROWS),
                     node.explain(query).columns(),
                     change -> {
                         calls.add(change.type() + " " + change.row().get("id"));

@@ -42,7 +42,9 @@ class DeliveryStateTest {
                         3,
                         Duration.ofSeconds(1),
                         Duration.ofMinutes(1),
-                        Duration.ZERO),
+                        Duration.ZERO,
+                        "",
+                        DeliveryOptions.Kind.ALL_ROWS),
                 SELF,
                 instance("me", query, 1000, Set.of(), Set.of(), false));
     }

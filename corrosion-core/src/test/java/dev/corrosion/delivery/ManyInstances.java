@@ -63,7 +63,9 @@ final class ManyInstances implements AutoCloseable {
                         10,
                         Duration.ofSeconds(1),
                         Duration.ofMinutes(1),
-                        Duration.ZERO),
+                        Duration.ZERO,
+                        "",
+                        DeliveryOptions.Kind.ALL_ROWS),
                 List.of("id", "item"),
                 handler));
     }

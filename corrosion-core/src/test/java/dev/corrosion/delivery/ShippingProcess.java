@@ -80,7 +80,9 @@ final class ShippingProcess {
                     10,
                     Duration.ofSeconds(1),
                     Duration.ofMinutes(1),
-                    Duration.ofSeconds(30));
+                    Duration.ofSeconds(30),
+                    "",
+                    DeliveryOptions.Kind.ALL_ROWS);
             SharedDelivery delivery = SharedDelivery.start(
                     new CorrosionDeliveryNode(corrosion, workers, single),
                     options,

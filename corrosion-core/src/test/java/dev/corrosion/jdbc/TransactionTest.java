@@ -14,6 +14,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.internal.TransactionTimeoutException;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -282,7 +283,7 @@ class TransactionTest {
     @Test
     void reportsTheNodesReasonForRejectingWrites(@TempDir Path directory) throws SQLException {
         WriteException refusal = new WriteException("this database is an older copy", -1, null);
-        try (Database database = Database.open(directory.resolve("x.db"), connection -> {});
+        try (Database database = Database.open(directory.resolve("x.db"), DatabaseOptions.DEFAULTS, connection -> {});
                 DataSources refusing = new DataSources(
                         database, (body, timeout) -> CompletableFuture.failedFuture(refusal), () -> {}, () -> false);
                 Connection connection = refusing.create(PATIENT).getConnection()) {

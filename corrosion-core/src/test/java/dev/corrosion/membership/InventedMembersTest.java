@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.MembershipOptions;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.PushPull;
 import dev.corrosion.protocol.SwimPacket;
@@ -22,8 +23,11 @@ class InventedMembersTest {
     private static final int CAPACITY = MembershipUpdates.MAX_MEMBERS - MembershipUpdates.RESERVED;
 
     private final MemberRecord sender = member(1, Member.State.ALIVE);
-    private final Swim swim =
-            new Swim(SwimConfig.defaults(1100), member(0, Member.State.ALIVE), to -> RoundTrips.UNKNOWN, new Random(1));
+    private final Swim swim = new Swim(
+            new SwimConfig(MembershipOptions.DEFAULT, 1100),
+            member(0, Member.State.ALIVE),
+            to -> RoundTrips.UNKNOWN,
+            new Random(1));
     private int nextNumber = 1000;
 
     @Test
@@ -79,6 +83,6 @@ class InventedMembersTest {
 
     private static MemberRecord member(int number, Member.State state) {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1 + number % 60_000);
-        return new MemberRecord(new ActorId(new UUID(7, number)), "m" + number, address, 1, 1, state);
+        return new MemberRecord(new ActorId(new UUID(7, number)), "m" + number, "", address, 1, 1, state);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.MembershipOptions;
 import dev.corrosion.membership.SwimEffect.MemberChanged;
 import dev.corrosion.membership.SwimEffect.Send;
 import dev.corrosion.membership.SwimEffect.StartTimer;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Tests one SWIM state machine step by step; the test plays all other members. */
 class LifeguardTest {
 
-    private static final SwimConfig CONFIG = SwimConfig.defaults(1100);
+    private static final SwimConfig CONFIG = new SwimConfig(MembershipOptions.DEFAULT, 1100);
     private static final long MILLI = 1_000_000;
 
     private final MemberRecord self = member(0);

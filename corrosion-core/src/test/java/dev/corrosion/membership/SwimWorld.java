@@ -2,6 +2,7 @@ package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.MembershipOptions;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.PushPull;
@@ -60,8 +61,12 @@ final class SwimWorld {
             this.seeds = seeds;
             long started = 1_000_000 + now / 1_000_000;
             MemberRecord self =
-                    new MemberRecord(id, "n" + address.getPort(), address, started, started, Member.State.ALIVE);
-            this.swim = new Swim(SwimConfig.defaults(1100), self, to -> roundTrip.applyAsLong(address, to), random);
+                    new MemberRecord(id, "n" + address.getPort(), "", address, started, started, Member.State.ALIVE);
+            this.swim = new Swim(
+                    new SwimConfig(MembershipOptions.DEFAULT, 1100),
+                    self,
+                    to -> roundTrip.applyAsLong(address, to),
+                    random);
         }
 
         ActorId id() {

@@ -11,6 +11,7 @@ import dev.corrosion.NodeActivity.Part;
 import dev.corrosion.node.snapshot.BackupWriter;
 import dev.corrosion.store.CopyProgress;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,7 +108,7 @@ class BackupTest {
     @Test
     void deletesIncompleteBackupWhenCancelled() throws IOException {
         Path file = directory.resolve("large.db");
-        try (Database database = Database.open(file, connection -> {
+        try (Database database = Database.open(file, DatabaseOptions.DEFAULTS, connection -> {
             try (java.sql.Statement statement = connection.createStatement()) {
                 statement.execute("CREATE TABLE t AS WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
                         + " WHERE i < 200000) SELECT i, hex(i) AS a FROM n");

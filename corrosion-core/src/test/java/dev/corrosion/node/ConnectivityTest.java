@@ -7,6 +7,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.build.Project;
 import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Software;
 import dev.corrosion.membership.SwimEvent;
 import dev.corrosion.membership.SwimTimer;
 import dev.corrosion.node.members.ConnectivityWarnings;
@@ -18,6 +19,7 @@ import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.SwimPacket;
 import dev.corrosion.store.ThreadActivity;
 import dev.corrosion.transport.Contact;
+import dev.corrosion.transport.Credentials;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
@@ -123,9 +125,13 @@ class ConnectivityTest {
     void treatsLinkAsProofOfAddress() {
         ConnectivityWarnings node = node();
         MemberRecord member = member("b", "10.0.0.2");
-        node.linked(new Peer(member.id(), member.address()), at("10.0.0.2"));
+        node.linked(
+                new Peer(member.id(), member.address(), Credentials.of(member.id()), Software.current()),
+                at("10.0.0.2"));
         run(node, 1, member);
-        node.linked(new Peer(member.id(), member.address()), at("10.0.0.2"));
+        node.linked(
+                new Peer(member.id(), member.address(), Credentials.of(member.id()), Software.current()),
+                at("10.0.0.2"));
         run(node, 60, member);
         assertThat(node.warnings()).isEmpty();
     }
@@ -209,7 +215,13 @@ class ConnectivityTest {
         node.refused(at("203.0.113.9"), "Refused the node connecting from 203.0.113.9:8787: it showed no certificate");
         run(node, 60);
         assertThat(node.warnings()).containsExactly("Refused by the node at 10.0.0.2:8787: another secret");
-        node.linked(new Peer(new ActorId(new UUID(1, 1)), at("10.0.0.2")), at("10.0.0.2"));
+        node.linked(
+                new Peer(
+                        new ActorId(new UUID(1, 1)),
+                        at("10.0.0.2"),
+                        Credentials.of(new ActorId(new UUID(1, 1))),
+                        Software.current()),
+                at("10.0.0.2"));
         assertThat(node.warnings()).isEmpty();
 
         node.refused(at("10.0.0.2"), "Refused by the node at 10.0.0.2:8787: another secret");
@@ -234,7 +246,7 @@ class ConnectivityTest {
     }
 
     private ConnectivityWarnings node(String... bootstrap) {
-        SeedResolver seeds = new SeedResolver(List.of(bootstrap), new DirectExecutor());
+        SeedResolver seeds = new SeedResolver(List.of(bootstrap), null, new DirectExecutor());
         seeds.resolve(found -> {});
         return new ConnectivityWarnings(
                 new VirtualLoop(),
@@ -268,7 +280,7 @@ class ConnectivityTest {
 
     private MemberRecord member(String name, String host) {
         ActorId id = new ActorId(new UUID(members.size(), now + name.hashCode()));
-        return new MemberRecord(id, name, at(host), 1, 1, Member.State.ALIVE);
+        return new MemberRecord(id, name, "", at(host), 1, 1, Member.State.ALIVE);
     }
 
     private static InetSocketAddress at(String host) {

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
+import dev.corrosion.feature.Payload;
 import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.Message;
@@ -50,19 +51,19 @@ final class HostileMember implements TransportListener, AutoCloseable {
 
     /** Returns a record of any actor, with the address of this member. */
     MemberRecord record(ActorId who, long incarnation) {
-        return new MemberRecord(who, "hostile", address(), 1, incarnation, Member.State.ALIVE);
+        return new MemberRecord(who, "hostile", "", address(), 1, incarnation, Member.State.ALIVE);
     }
 
     void sendDatagram(Corrosion to, Message message) {
-        transport.sendDatagram(to.status().address(), Wire.encode(message));
+        transport.sendDatagram(to.status().address(), Payload.of(Wire.encode(message)));
     }
 
     void sendFrame(Corrosion to, byte[] frame) {
-        transport.sendFrame(to.status().address(), frame);
+        transport.sendFrame(to.status().address(), Payload.of(frame));
     }
 
     void ask(Corrosion whom, byte[] question) {
-        transport.exchange(whom.status().address(), question, new CountingHandler(true));
+        transport.exchange(whom.status().address(), Payload.of(question), new CountingHandler(true));
     }
 
     /** Sends a request several times. Requests beyond the limit of its own transport count as failed. */
@@ -70,7 +71,7 @@ final class HostileMember implements TransportListener, AutoCloseable {
         byte[] frame = Wire.encode(question);
         InetSocketAddress address = whom.status().address();
         for (int i = 0; i < times; i++) {
-            transport.exchange(address, frame, new CountingHandler(reads));
+            transport.exchange(address, Payload.of(frame), new CountingHandler(reads));
         }
     }
 

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -159,11 +158,7 @@ class NamesTest {
         await().untilAsserted(() -> assertAll(live, QUERIES));
         await().untilAsserted(() -> assertThat(updated).containsExactlyInAnyOrderElementsOf(NAMES));
         subscriptions.dispose();
-        assertThat(((CorrosionNode) b)
-                        .verifier()
-                        .verify(a.actorId())
-                        .orTimeout(2, TimeUnit.MINUTES)
-                        .join())
+        assertThat(Verifications.run(b, a))
                 .hasSize(ALL.size())
                 .allMatch(verification -> verification.rows() > 0 && verification.diverged() == 0);
         assertThat(b.status().problems()).isEmpty();

@@ -26,7 +26,6 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullUnmarked;
@@ -71,11 +70,7 @@ class VerifyTest {
     }
 
     private static List<NodeStatus.Verification> verify(Corrosion asker, Corrosion other) {
-        return ((CorrosionNode) asker)
-                .verifier()
-                .verify(other.actorId())
-                .orTimeout(2, TimeUnit.MINUTES)
-                .join();
+        return Verifications.run(asker, other);
     }
 
     private static NodeStatus.Verification verify(Corrosion asker, Corrosion other, String table) {

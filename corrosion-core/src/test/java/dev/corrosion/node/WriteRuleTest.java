@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -119,18 +118,10 @@ class WriteRuleTest {
         awaitMembers(hostile, 2);
         Tampering.execute(cluster.database("hostile"), "UPDATE todo SET title = 'zzz'"); // the larger value wins
 
-        verify(node, hostile);
-        verify(hostile, node);
+        Verifications.run(node, hostile);
+        Verifications.run(hostile, node);
 
         assertThat(todos(node)).extracting(row -> row.get("title")).containsExactly("title of 1");
-    }
-
-    private static void verify(Corrosion node, Corrosion other) {
-        ((CorrosionNode) node)
-                .verifier()
-                .verify(other.actorId())
-                .orTimeout(2, TimeUnit.MINUTES)
-                .join();
     }
 
     private Corrosion start(String name, ActorId writer) {

@@ -27,7 +27,7 @@ class AddedFieldsTest {
 
     private static MemberRecord member(long number) {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
-        return new MemberRecord(new ActorId(new UUID(0, number)), "n", address, 1, 1, Member.State.ALIVE);
+        return new MemberRecord(new ActorId(new UUID(0, number)), "n", "", address, 1, 1, Member.State.ALIVE);
     }
 
     @Test

@@ -40,7 +40,8 @@ class WireTest {
             new InetSocketAddress(address(32, 1, 13, 184, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1), 65535);
     private static final MemberRecord MEMBER =
             new MemberRecord(A, "größe", "fra", V4, 1_700_000_000_000L, 7, Member.State.DOWN);
-    private static final MemberRecord OTHER = new MemberRecord(B, "", V6, 0, ByteReader.MAX_NUMBER, Member.State.ALIVE);
+    private static final MemberRecord OTHER =
+            new MemberRecord(B, "", "", V6, 0, ByteReader.MAX_NUMBER, Member.State.ALIVE);
     private static final MemberRecord SUSPECT = MEMBER.with(Member.State.SUSPECT);
 
     private static final Horizon REQUESTED = new Horizon(Map.of(A, 7L), Map.of("todo", 4L));

@@ -3,6 +3,7 @@ package dev.corrosion.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,7 +18,9 @@ class QueryReadersTest {
     void updatesEvaluationOnAnyReader(@TempDir Path directory) {
         QueryEngine engine = new QueryEngine(1000);
         try (Database database = Database.open(
-                directory.resolve("test.db"), c -> run(c, "CREATE TABLE t (id INTEGER PRIMARY KEY, n)"))) {
+                directory.resolve("test.db"),
+                DatabaseOptions.DEFAULTS,
+                c -> run(c, "CREATE TABLE t (id INTEGER PRIMARY KEY, n)"))) {
             Evaluation evaluation = database.read(connection -> {
                 Evaluation created =
                         engine.evaluation(connection, dev.corrosion.Statement.of("SELECT id FROM t WHERE n = ?", "a"));

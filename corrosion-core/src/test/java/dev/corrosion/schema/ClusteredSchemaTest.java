@@ -66,7 +66,7 @@ class ClusteredSchemaTest extends SchemaTestBase {
 
     private void fetch() {
         List<Change> changes = owner.changes();
-        database.write(c -> replica.merges().mergeVersions(c, changes)).join();
+        database.write(c -> replica.merges().applyVersions(c, changes)).join();
     }
 
     private void assertSameOrders() {

@@ -10,6 +10,7 @@ import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.replica.AllChanges;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.store.Statements;
 import dev.corrosion.store.UserWrite;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class SchemaTestBase {
     SchemaTestBase(Path directory, int actor) {
         file = directory.resolve("data-" + actor + ".db");
         replica = new Replica(() -> new ActorId(new UUID(0, actor)));
-        database = Database.open(file, replica);
+        database = Database.open(file, DatabaseOptions.DEFAULTS, replica);
     }
 
     @AfterEach

@@ -100,7 +100,16 @@ final class SharedWork implements Invariant {
     public void started(NodeRun process) {
         DeliveryNode node = bug == Bug.NO_MARKS ? new ForgetfulNode(world, process) : new WatchedNode(process);
         DeliveryOptions options = new DeliveryOptions(
-                "shipping", query, List.of("id"), 2, 10, Duration.ofSeconds(1), Duration.ofMinutes(1), JOIN_TIMEOUT);
+                "shipping",
+                query,
+                List.of("id"),
+                2,
+                10,
+                Duration.ofSeconds(1),
+                Duration.ofMinutes(1),
+                JOIN_TIMEOUT,
+                "",
+                DeliveryOptions.Kind.ALL_ROWS);
         instances.put(
                 process,
                 SharedDelivery.start(node, options, List.of("id", "owner"), delivery -> ship(process, delivery)));

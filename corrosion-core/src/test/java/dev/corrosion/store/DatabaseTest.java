@@ -32,7 +32,8 @@ class DatabaseTest {
     }
 
     private Database open() {
-        return Database.open(file, c -> run(c, "CREATE TABLE IF NOT EXISTS t (a PRIMARY KEY)"));
+        return Database.open(
+                file, DatabaseOptions.DEFAULTS, c -> run(c, "CREATE TABLE IF NOT EXISTS t (a PRIMARY KEY)"));
     }
 
     private static long run(Connection connection, String sql) throws SQLException {
@@ -85,12 +86,12 @@ class DatabaseTest {
             }
 
             for (Path other : List.of(real, linkedDirectory.resolve("real.db"), linkedDirectory.resolve("data.db"))) {
-                assertThatThrownBy(() -> Database.open(other, c -> {}))
+                assertThatThrownBy(() -> Database.open(other, DatabaseOptions.DEFAULTS, c -> {}))
                         .isInstanceOf(CorrosionException.class)
                         .hasMessageContaining("open in another node");
             }
         }
-        try (Database database = Database.open(linkedDirectory.resolve("new.db"), c -> {})) {
+        try (Database database = Database.open(linkedDirectory.resolve("new.db"), DatabaseOptions.DEFAULTS, c -> {})) {
             assertThat(database.file()).isEqualTo(real.toRealPath().resolveSibling("new.db"));
         }
     }
@@ -122,7 +123,7 @@ class DatabaseTest {
         private OpenInAnotherProcess() {}
 
         public static void main(String[] args) {
-            try (Database opened = Database.open(Path.of(args[0]), c -> {})) {
+            try (Database opened = Database.open(Path.of(args[0]), DatabaseOptions.DEFAULTS, c -> {})) {
                 System.out.println("opened " + opened.file());
             }
         }

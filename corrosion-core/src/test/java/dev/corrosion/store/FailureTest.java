@@ -108,7 +108,7 @@ class FailureTest {
             }
             try (TestDatabase test = new TestDatabase(file)) {
                 assertThat(count(test)).isEqualTo(acknowledged.size());
-                assertThat(test.database.verify()).isEmpty();
+                assertThat(test.damage()).isEmpty();
             }
         } finally {
             assertThat(run("umount", directory.toString())).isTrue();
@@ -229,7 +229,7 @@ class FailureTest {
                 }
             }
         };
-        try (Database database = Database.open(file, setup)) {
+        try (Database database = Database.open(file, DatabaseOptions.DEFAULTS, setup)) {
             database.write(c -> TestDatabase.run(c, "INSERT INTO t VALUES (1)")).join();
             fails.set(true);
             assertThatThrownBy(() -> database.write(c -> TestDatabase.run(c, "INSERT INTO t VALUES (2)"))
@@ -261,7 +261,7 @@ class FailureTest {
             overwrite((long) page * PAGE, PAGE);
         }
         try (TestDatabase test = new TestDatabase(file)) {
-            assertThat(test.database.verify()).isNotEmpty();
+            assertThat(test.damage()).isNotEmpty();
             assertThatThrownBy(() -> test.database.read(
                             c -> Statements.query(c, Statement.of("SELECT sum(length(bytes)) FROM large"))))
                     .isInstanceOf(CorrosionException.class)

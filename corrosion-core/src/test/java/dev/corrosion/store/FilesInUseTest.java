@@ -64,7 +64,7 @@ class FilesInUseTest {
         try (TestDatabase test = new TestDatabase(file)) {
             assertThat(test.values())
                     .isEqualTo(LongStream.rangeClosed(1, count).boxed().toList());
-            assertThat(test.database.verify()).isEmpty();
+            assertThat(test.damage()).isEmpty();
         }
     }
 
@@ -118,7 +118,7 @@ class FilesInUseTest {
         }
         List<String> lines = Files.readAllLines(acknowledged);
         try (TestDatabase test = new TestDatabase(file)) {
-            assertThat(test.database.verify()).isEmpty();
+            assertThat(test.damage()).isEmpty();
             assertThat((long) test.values().size())
                     .isGreaterThanOrEqualTo(lines.size())
                     .isGreaterThan(100);
@@ -178,7 +178,7 @@ class FilesInUseTest {
         Files.move(file.resolveSibling("app.db.saved-1"), file, StandardCopyOption.REPLACE_EXISTING);
         try (TestDatabase test = new TestDatabase(file)) {
             assertThat(test.values()).containsAll(LongStream.of(values).boxed().toList());
-            assertThat(test.database.verify()).isEmpty();
+            assertThat(test.damage()).isEmpty();
         }
     }
 

@@ -23,7 +23,7 @@ class RunningCopiesTest {
 
     RunningCopiesTest(@TempDir Path directory) {
         this.directory = directory;
-        this.database = Database.open(directory.resolve("live.db"), connection -> {
+        this.database = Database.open(directory.resolve("live.db"), DatabaseOptions.DEFAULTS, connection -> {
             try (Statement statement = connection.createStatement()) {
                 statement.execute("CREATE TABLE t AS WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
                         + " WHERE i < " + ROWS + ") SELECT i FROM n");

@@ -12,7 +12,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -290,11 +289,6 @@ public final class SimulatedDatabase implements Database {
     @Override
     public Connection openReader(int cacheKib) {
         return ConnectionFactory.openReader(file, cacheKib);
-    }
-
-    @Override
-    public List<String> verify() {
-        return List.of();
     }
 
     @Override

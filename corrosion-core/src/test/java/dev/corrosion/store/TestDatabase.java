@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import java.nio.file.Path;
@@ -113,6 +114,18 @@ final class TestDatabase implements AutoCloseable, ConnectionSetup {
             }
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
+        }
+    }
+
+    /** Returns the damage that SQLite finds in the file; empty if there is none. */
+    List<String> damage() {
+        try {
+            return database.read(DatabaseBackup::quickCheck);
+        } catch (CorrosionException e) {
+            if (SqlErrors.isFatal(e)) {
+                return List.of(String.valueOf(e.getMessage()));
+            }
+            throw e;
         }
     }
 

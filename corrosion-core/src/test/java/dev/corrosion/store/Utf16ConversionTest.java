@@ -94,7 +94,7 @@ class Utf16ConversionTest {
         List<String> before = ask(file);
         assertThat(before).contains("'Zürich 😀'", "9007199254740993", "42");
         for (int i = 0; i < 2; i++) {
-            Database.open(file, connection -> {}).close();
+            Database.open(file, DatabaseOptions.DEFAULTS, connection -> {}).close();
             assertThat(encoding(file)).isEqualTo("UTF-8");
             assertThat(ask(file)).isEqualTo(before);
         }
@@ -107,7 +107,7 @@ class Utf16ConversionTest {
     void reportsAFailedConversionAndKeepsTheFile() throws SQLException {
         make("UTF-16", List.of("CREATE VIRTUAL TABLE found USING fts5 (text)", "INSERT INTO found VALUES ('words')"));
         for (int i = 0; i < 2; i++) {
-            assertThatThrownBy(() -> Database.open(file, connection -> {}))
+            assertThatThrownBy(() -> Database.open(file, DatabaseOptions.DEFAULTS, connection -> {}))
                     .isInstanceOf(CorrosionException.class)
                     .hasMessageContaining("it has virtual tables")
                     .hasMessageContaining("sqlite3 " + file + " .dump | sqlite3 new.db");

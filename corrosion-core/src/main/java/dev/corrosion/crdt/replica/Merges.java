@@ -38,15 +38,6 @@ public final class Merges {
                 writer.statements(connection), changes, all -> apply(writer.statements(), all, false, versions.last()));
     }
 
-    /**
-     * Merges complete versions, or all that is left of them, as nodes send them. Changes of tables and columns that
-     * this database does not have are stored and merged when {@link SchemaChanges} adds them (rule A2); a
-     * row that exists again keeps nothing of its earlier life (rule D9).
-     */
-    public MergeResult mergeVersions(Connection connection, List<Change> changes) throws SQLException {
-        return atomically(writer.statements(connection), changes, all -> applyVersions(connection, all));
-    }
-
     /** Merges versions read from another database. Rows that are incomplete there stay so (rule R6). */
     public MergeResult mergeVersions(Connection connection, Connection source, List<Change> changes)
             throws SQLException {
@@ -57,7 +48,9 @@ public final class Merges {
     }
 
     /**
-     * Merges complete versions like {@link #mergeVersions}, but without a savepoint, for which SQLite would copy each
+     * Merges complete versions, or all that is left of them, as nodes send them. Changes of tables and columns that
+     * this database does not have are stored and merged when {@link SchemaChanges} adds them (rule A2); a row that
+     * exists again keeps nothing of its earlier life (rule D9). Uses no savepoint, for which SQLite would copy each
      * page before it changes.
      *
      * @throws MergeException if a change is rejected; the transaction must be rolled back

@@ -52,14 +52,10 @@ public final class SeedResolver implements AutoCloseable {
     /**
      * Parses the configured addresses.
      *
+     * @param registry replaces the configured addresses, unless it is null; closed with this resolver
      * @param executor runs the lookups, which block; closed with this resolver
      * @throws CorrosionException if an entry is not {@code host}, {@code host:port} or {@code [ipv6]:port}
      */
-    public SeedResolver(List<String> bootstrap, ExecutorService executor) {
-        this(bootstrap, null, executor);
-    }
-
-    /** @param registry replaces the configured addresses, unless it is null; closed with this resolver */
     public SeedResolver(List<String> bootstrap, @Nullable SeedRegistry registry, ExecutorService executor) {
         this.executor = executor;
         this.registry = registry;

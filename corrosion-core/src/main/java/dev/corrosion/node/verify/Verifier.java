@@ -104,15 +104,6 @@ public final class Verifier {
         verify(present.get(random.nextInt(present.size()))).whenComplete((done, failure) -> scheduleNext());
     }
 
-    /** Compares with a member; fails if it is not present. */
-    public CompletableFuture<List<NodeStatus.Verification>> verify(ActorId peer) {
-        return members.members().stream()
-                .filter(member -> member.id().equals(peer) && member.isPresent())
-                .findFirst()
-                .map(this::verify)
-                .orElseGet(() -> CompletableFuture.failedFuture(new CancellationException(peer + " is not present")));
-    }
-
     /** Compares with a peer now; fails if a verification is already running, or with the cause of its interruption. */
     public CompletableFuture<List<NodeStatus.Verification>> verify(MemberRecord peer) {
         if (!running.compareAndSet(false, true)) {

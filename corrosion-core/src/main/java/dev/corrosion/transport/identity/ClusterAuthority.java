@@ -99,11 +99,6 @@ public final class ClusterAuthority {
         return certificate;
     }
 
-    /** Issues an identity that only accepts certificates of this authority. */
-    public NodeIdentity issue(ActorId actorId, Instant now) {
-        return issue(actorId, now, List.of());
-    }
-
     /**
      * Issues an identity with a new key and a certificate that names the actor.
      *

@@ -44,10 +44,6 @@ final class SecretKeys {
 
     private SecretKeys() {}
 
-    static KeyPair fromSecret(String secret) {
-        return fromSecret(secret, null);
-    }
-
     /** @param file keeps the key for the next start; null to derive it each time */
     static KeyPair fromSecret(String secret, @Nullable DerivedKeyFile file) {
         synchronized (RECENT) {

@@ -40,10 +40,6 @@ final class FrameDecoder {
     private byte[] frame = NOTHING;
     private int filled;
 
-    FrameDecoder(int maxFrameBytes) {
-        this(maxFrameBytes, ByteBudget.unlimited());
-    }
-
     /** @param budget budget for incomplete frames, shared with other decoders */
     FrameDecoder(int maxFrameBytes, ByteBudget budget) {
         this.maxFrameBytes = maxFrameBytes;

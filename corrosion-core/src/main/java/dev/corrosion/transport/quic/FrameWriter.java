@@ -83,10 +83,6 @@ final class FrameWriter {
         mark(FrameDecoder.ABORT_MARKER);
     }
 
-    boolean isIdle() {
-        return closed || queuedBytes == 0;
-    }
-
     /** Returns whether {@link #end} or {@link #abort} was called. */
     boolean hasEnded() {
         return ended;

@@ -40,11 +40,6 @@ record HelloFrame(ActorId actorId, long instance, InetSocketAddress address, Str
     /** Control characters, direction marks and line separators. */
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
-    /** Creates a greeting of the first release, which does not announce its software. */
-    HelloFrame(ActorId actorId, long instance, InetSocketAddress address, String cluster) {
-        this(actorId, instance, address, cluster, Software.UNANNOUNCED);
-    }
-
     /** Returns this greeting with another address. */
     HelloFrame from(InetSocketAddress other) {
         return new HelloFrame(actorId, instance, other, cluster, software);

@@ -11,6 +11,7 @@ import dev.corrosion.ledger.Ledger;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -39,7 +40,7 @@ final class ConformanceSite implements AutoCloseable {
         this.file = file;
         this.actor = actor;
         this.replica = new Replica(() -> actor);
-        this.database = Database.open(file, replica);
+        this.database = Database.open(file, DatabaseOptions.DEFAULTS, replica);
         this.ledger = loadLedger();
     }
 
@@ -55,7 +56,7 @@ final class ConformanceSite implements AutoCloseable {
         replica = new Replica(() -> {
             throw new AssertionError("the identity is in the file");
         });
-        database = Database.open(file, replica);
+        database = Database.open(file, DatabaseOptions.DEFAULTS, replica);
         ledger = loadLedger();
     }
 

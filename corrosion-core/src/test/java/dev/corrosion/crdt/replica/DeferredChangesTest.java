@@ -8,6 +8,7 @@ import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -52,7 +53,7 @@ class DeferredChangesTest {
             actor = new ActorId(new UUID(0, number));
             file = directory.resolve(number + ".db");
             replica = new Replica(() -> actor);
-            database = Database.open(file, replica);
+            database = Database.open(file, DatabaseOptions.DEFAULTS, replica);
             nodes.add(this);
         }
 
@@ -88,7 +89,7 @@ class DeferredChangesTest {
         /** Merges all changes of the other node, including those that it only relays. */
         void fetch(Node from) {
             List<Change> changes = from.changes();
-            database.write(c -> replica.merges().mergeVersions(c, changes)).join();
+            database.write(c -> replica.merges().applyVersions(c, changes)).join();
         }
 
         List<Change> changes() {
@@ -115,7 +116,7 @@ class DeferredChangesTest {
         void reopen() {
             database.close();
             replica = new Replica(() -> actor);
-            database = Database.open(file, replica);
+            database = Database.open(file, DatabaseOptions.DEFAULTS, replica);
         }
     }
 
@@ -194,12 +195,12 @@ class DeferredChangesTest {
         newer.write("UPDATE u SET v = 'new'");
         older.fetch(newer);
         older.database
-                .write(c -> older.replica.merges().mergeVersions(c, stale))
+                .write(c -> older.replica.merges().applyVersions(c, stale))
                 .join();
         newer.write("DELETE FROM u");
         older.fetch(newer);
         older.database
-                .write(c -> older.replica.merges().mergeVersions(c, stale))
+                .write(c -> older.replica.merges().applyVersions(c, stale))
                 .join();
         assertThat(older.changes()).containsExactlyElementsOf(newer.changes());
     }

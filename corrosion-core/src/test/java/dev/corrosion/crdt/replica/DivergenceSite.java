@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -30,7 +31,7 @@ final class DivergenceSite implements AutoCloseable {
         this.file = file;
         this.actor = actor;
         this.replica = new Replica(() -> actor);
-        this.database = Database.open(file, replica);
+        this.database = Database.open(file, DatabaseOptions.DEFAULTS, replica);
     }
 
     @Override
@@ -43,7 +44,7 @@ final class DivergenceSite implements AutoCloseable {
         replica = new Replica(() -> {
             throw new AssertionError("the identity is in the file");
         });
-        database = Database.open(file, replica);
+        database = Database.open(file, DatabaseOptions.DEFAULTS, replica);
     }
 
     Replica replica() {
@@ -124,7 +125,7 @@ final class DivergenceSite implements AutoCloseable {
     }
 
     void merge(List<Change> changes) {
-        database.write(c -> replica.merges().mergeVersions(c, changes)).join();
+        database.write(c -> replica.merges().applyVersions(c, changes)).join();
     }
 
     List<Change> changes() {

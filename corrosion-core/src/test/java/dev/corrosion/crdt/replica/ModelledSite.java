@@ -7,6 +7,7 @@ import dev.corrosion.crdt.MergeException;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -49,7 +50,7 @@ class ModelledSite implements AutoCloseable {
         this.file = file;
         this.model = model;
         this.replica = new Replica(() -> model.self);
-        this.database = Database.open(file, replica);
+        this.database = Database.open(file, DatabaseOptions.DEFAULTS, replica);
     }
 
     @Override
@@ -67,7 +68,7 @@ class ModelledSite implements AutoCloseable {
 
     final void open(Supplier<ActorId> newActor) {
         replica = new Replica(newActor);
-        database = Database.open(file, replica);
+        database = Database.open(file, DatabaseOptions.DEFAULTS, replica);
     }
 
     final void addTable(ModelTable table) {

@@ -14,6 +14,7 @@ import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -40,7 +41,7 @@ class ReplicaTest {
     ReplicaTest(@TempDir Path directory) {
         file = directory.resolve("data.db");
         replica = new Replica(() -> SELF);
-        database = Database.open(file, replica);
+        database = Database.open(file, DatabaseOptions.DEFAULTS, replica);
         database.write(c -> {
                     run(c, "CREATE TABLE t (id TEXT PRIMARY KEY, a, b)");
                     replica.schema().adopt(c, "t");
@@ -57,7 +58,7 @@ class ReplicaTest {
     private void reopen() {
         database.close();
         replica = new Replica(() -> OTHER);
-        database = Database.open(file, replica);
+        database = Database.open(file, DatabaseOptions.DEFAULTS, replica);
     }
 
     private static void run(Connection connection, String sql) throws SQLException {

@@ -7,6 +7,7 @@ import dev.corrosion.crdt.ScanPosition;
 import dev.corrosion.crdt.TombstoneBatch;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -41,7 +42,7 @@ class TombstonesTest {
 
     private void open() {
         replica = new Replica(() -> SELF);
-        database = Database.open(file, replica);
+        database = Database.open(file, DatabaseOptions.DEFAULTS, replica);
     }
 
     @AfterEach

@@ -6,6 +6,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.store.PreparedStatements;
 import java.nio.file.Path;
 import java.sql.Statement;
@@ -28,8 +29,8 @@ class TouchedRowsTest {
     private final Database read;
 
     TouchedRowsTest(@TempDir Path directory) {
-        written = Database.open(directory.resolve("1.db"), writer);
-        read = Database.open(directory.resolve("2.db"), reader);
+        written = Database.open(directory.resolve("1.db"), DatabaseOptions.DEFAULTS, writer);
+        read = Database.open(directory.resolve("2.db"), DatabaseOptions.DEFAULTS, reader);
         for (Replica replica : List.of(writer, reader)) {
             write(replica == writer ? written : read, replica, "CREATE TABLE t (id TEXT PRIMARY KEY NOT NULL, a, b)");
         }
@@ -62,7 +63,7 @@ class TouchedRowsTest {
                 .filter(change -> change.dbVersion() == version)
                 .toList();
         assertThat(changes).isNotEmpty();
-        read.write(c -> reader.merges().mergeVersions(c, changes)).join();
+        read.write(c -> reader.merges().applyVersions(c, changes)).join();
     }
 
     private List<String> touchedBy(long version) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.store.PreparedStatements;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -26,7 +27,7 @@ class VersionCursorTest {
     @Test
     void closesResultsIfOpeningFails(@TempDir Path directory) {
         Replica replica = new Replica(() -> SELF);
-        try (Database database = Database.open(directory.resolve("data.db"), replica)) {
+        try (Database database = Database.open(directory.resolve("data.db"), DatabaseOptions.DEFAULTS, replica)) {
             database.write(connection -> {
                         run(connection, "CREATE TABLE t (id TEXT PRIMARY KEY, a)");
                         replica.schema().adopt(connection, "t");

@@ -50,6 +50,6 @@ class IncarnationCheckTest {
 
     private static MemberRecord member(long incarnation) {
         return new MemberRecord(
-                new ActorId(new UUID(0, 1)), "a", new InetSocketAddress(1), 1, incarnation, Member.State.ALIVE);
+                new ActorId(new UUID(0, 1)), "a", "", new InetSocketAddress(1), 1, incarnation, Member.State.ALIVE);
     }
 }

@@ -61,7 +61,7 @@ class MemberStoreTest {
 
     private void put(Member.State state, long startedAt, @Nullable String software, long since) throws SQLException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
-        MemberStore.put(connection, new MemberRecord(ID, "n", address, startedAt, 1, state), software, since);
+        MemberStore.put(connection, new MemberRecord(ID, "n", "", address, startedAt, 1, state), software, since);
     }
 
     private void requireRow(Member.State state, long since, @Nullable String software) throws SQLException {

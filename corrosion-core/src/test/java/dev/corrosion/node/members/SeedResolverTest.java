@@ -58,13 +58,13 @@ class SeedResolverTest {
     @ValueSource(strings = {"host:", "host:0", "host:65536", "host:x", ":80", "[::1:80", "[::1]80"})
     void rejectsInvalidSeedAddress(String entry) {
         assertThatExceptionOfType(CorrosionException.class)
-                .isThrownBy(() -> new SeedResolver(List.of(entry), executor))
+                .isThrownBy(() -> new SeedResolver(List.of(entry), null, executor))
                 .withMessageContaining("'" + entry + "'")
                 .withMessageContaining("host:port");
     }
 
     private List<InetSocketAddress> resolve(String... seeds) throws Exception {
-        try (SeedResolver resolver = new SeedResolver(List.of(seeds), executor)) {
+        try (SeedResolver resolver = new SeedResolver(List.of(seeds), null, executor)) {
             CompletableFuture<List<InetSocketAddress>> found = new CompletableFuture<>();
             resolver.resolve(found::complete);
             return found.get(2, TimeUnit.MINUTES);

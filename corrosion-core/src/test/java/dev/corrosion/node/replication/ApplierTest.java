@@ -10,6 +10,7 @@ import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.protocol.VersionHead;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.store.WriteTask;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -26,7 +27,7 @@ class ApplierTest {
     void reportsOlderCopyAfterFailedBatch(@TempDir Path directory) {
         ActorId self = new ActorId(new UUID(0, 1));
         Replica replica = new Replica(() -> self);
-        try (Database database = Database.open(directory.resolve("data.db"), replica)) {
+        try (Database database = Database.open(directory.resolve("data.db"), DatabaseOptions.DEFAULTS, replica)) {
             Ledger ledger = database.writeInternal(connection -> {
                         Ledger.createTables(connection);
                         PartialVersions.createTable(connection);

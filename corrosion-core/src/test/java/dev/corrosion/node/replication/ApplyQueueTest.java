@@ -15,6 +15,7 @@ import dev.corrosion.protocol.Changes;
 import dev.corrosion.protocol.EmptyVersions;
 import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -46,7 +47,7 @@ class ApplyQueueTest {
 
     ApplyQueueTest(@TempDir Path directory) {
         Replica replica = new Replica(() -> SELF);
-        database = Database.open(directory.resolve("data.db"), replica);
+        database = Database.open(directory.resolve("data.db"), DatabaseOptions.DEFAULTS, replica);
         Ledger ledger = database.writeInternal(connection -> {
                     Ledger.createTables(connection);
                     PartialVersions.createTable(connection);

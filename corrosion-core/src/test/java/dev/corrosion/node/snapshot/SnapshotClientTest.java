@@ -17,6 +17,8 @@ import dev.corrosion.protocol.SnapshotHeader;
 import dev.corrosion.protocol.SnapshotRequest;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
+import dev.corrosion.transport.Credentials;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
@@ -68,7 +70,7 @@ class SnapshotClientTest {
 
     SnapshotClientTest(@TempDir Path directory) {
         this.directory = directory;
-        this.database = Database.open(directory.resolve("a.db"), connection -> {});
+        this.database = Database.open(directory.resolve("a.db"), DatabaseOptions.DEFAULTS, connection -> {});
         this.files = new SnapshotFiles(database, loop, executor);
     }
 
@@ -225,7 +227,7 @@ class SnapshotClientTest {
 
         private void answer(SnapshotRequest request, ExchangeHandler handler) {
             int chunks = 0;
-            handler.onPeer(new Peer(PEER, ADDRESS));
+            handler.onPeer(new Peer(PEER, ADDRESS, Credentials.of(PEER), Software.current()));
             try (SnapshotSource source =
                     new SnapshotSource(files, request, SnapshotSource.CHUNK_BYTES, Software.current())) {
                 for (List<Message> next = source.next(); next != null; next = source.next()) {

@@ -170,7 +170,7 @@ final class TombstoneNode implements AutoCloseable {
         Ledger.Update update = ledger.update();
         transaction(c -> {
             for (Version version : missing) {
-                replica.merges().mergeVersions(c, version.changes());
+                replica.merges().applyVersions(c, version.changes());
                 update.applied(version.actor(), version.version(), version.version());
             }
             update.store(c);

@@ -7,6 +7,7 @@ import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import java.nio.file.Path;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ class TombstoneSweepTest {
     private int begun;
 
     TombstoneSweepTest(@TempDir Path directory) {
-        database = Database.open(directory.resolve("data.db"), replica);
+        database = Database.open(directory.resolve("data.db"), DatabaseOptions.DEFAULTS, replica);
         write("CREATE TABLE t (id INTEGER PRIMARY KEY)", "CREATE TABLE u (id INTEGER PRIMARY KEY)");
         write("INSERT INTO t VALUES (1), (2), (3)", "INSERT INTO u VALUES (1), (2), (3)");
         write("DELETE FROM t WHERE id < 3", "DELETE FROM u");

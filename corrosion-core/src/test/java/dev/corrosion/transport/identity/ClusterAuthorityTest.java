@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.UUID;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
@@ -54,8 +55,8 @@ class ClusterAuthorityTest {
 
     @Test
     void issuesSeparateKeysAndCertificatesWithActor() throws Exception {
-        NodeIdentity one = AUTHORITY.issue(ACTOR, NOW);
-        NodeIdentity two = AUTHORITY.issue(ACTOR, NOW);
+        NodeIdentity one = AUTHORITY.issue(ACTOR, NOW, List.of());
+        NodeIdentity two = AUTHORITY.issue(ACTOR, NOW, List.of());
         assertThat(one.certificate().getPublicKey())
                 .isNotEqualTo(two.certificate().getPublicKey());
         assertThat(ActorUri.read(one.certificate())).isEqualTo(ACTOR);
@@ -65,7 +66,7 @@ class ClusterAuthorityTest {
 
     @Test
     void acceptsMembersInBothDirections() {
-        X509Certificate[] chain = {AUTHORITY.issue(ACTOR, NOW).certificate()};
+        X509Certificate[] chain = {AUTHORITY.issue(ACTOR, NOW, List.of()).certificate()};
         ClusterTrustManager trust = trust(ClusterAuthority.fromSecret(SECRET), NOW);
         assertThatCode(() -> trust.checkClientTrusted(chain, "UNKNOWN")).doesNotThrowAnyException();
         assertThatCode(() -> trust.checkServerTrusted(chain, "UNKNOWN")).doesNotThrowAnyException();
@@ -74,7 +75,9 @@ class ClusterAuthorityTest {
     @Test
     void rejectsCertificateOfOtherSecret() {
         X509Certificate[] chain = {
-            ClusterAuthority.fromSecret(OTHER_SECRET).issue(ACTOR, NOW).certificate()
+            ClusterAuthority.fromSecret(OTHER_SECRET)
+                    .issue(ACTOR, NOW, List.of())
+                    .certificate()
         };
         assertThatThrownBy(() -> trust(AUTHORITY, NOW).checkClientTrusted(chain, "UNKNOWN"))
                 .isInstanceOf(CertificateException.class)
@@ -99,7 +102,9 @@ class ClusterAuthorityTest {
     void acceptsCertificateIssuedWithWrongClock() {
         for (int days : new int[] {3, -3, 1000, -1000, -20_000}) {
             X509Certificate[] chain = {
-                AUTHORITY.issue(ACTOR, NOW.plus(Duration.ofDays(days))).certificate()
+                AUTHORITY
+                        .issue(ACTOR, NOW.plus(Duration.ofDays(days)), List.of())
+                        .certificate()
             };
             assertThatCode(() -> trust(AUTHORITY, NOW).checkClientTrusted(chain, "UNKNOWN"))
                     .doesNotThrowAnyException();
@@ -130,7 +135,7 @@ class ClusterAuthorityTest {
     }
 
     private static ClusterTrustManager trust(ClusterAuthority authority, Instant now) {
-        return new ClusterTrustManager(authority.issue(ACTOR, now), Clock.fixed(now, ZoneOffset.UTC));
+        return new ClusterTrustManager(authority.issue(ACTOR, now, List.of()), Clock.fixed(now, ZoneOffset.UTC));
     }
 
     /** Returns a certificate issued by the authority, with an arbitrary URI. */
@@ -146,6 +151,6 @@ class ClusterAuthorityTest {
         return Certificates.leaf(
                 leaf,
                 new X500Principal("CN=Corrosion cluster"),
-                SecretKeys.fromSecret(SECRET).getPrivate());
+                SecretKeys.fromSecret(SECRET, null).getPrivate());
     }
 }

@@ -93,7 +93,8 @@ class DerivedKeyFileTest {
         String secret = "used by this test only";
         KeyPair derived = SecretKeys.fromSecret(secret, file);
         assertThat(file.read(secret)).isPresent();
-        assertThat(derived.getPrivate()).isEqualTo(SecretKeys.fromSecret(secret).getPrivate());
+        assertThat(derived.getPrivate())
+                .isEqualTo(SecretKeys.fromSecret(secret, null).getPrivate());
 
         SecretKeys.fromSecret("another one of this test", file);
         assertThat(file.read(secret)).isEmpty();

@@ -41,7 +41,7 @@ class FrameDecoderTest {
         }
         all.writeInt(FrameDecoder.END_MARKER);
 
-        FrameDecoder decoder = new FrameDecoder(200_000);
+        FrameDecoder decoder = new FrameDecoder(200_000, ByteBudget.unlimited());
         List<byte[]> received = new ArrayList<>();
         boolean ended = false;
         while (all.isReadable()) {
@@ -64,7 +64,7 @@ class FrameDecoderTest {
 
     @Test
     void distinguishesMarkersFromLengths() {
-        FrameDecoder decoder = new FrameDecoder(10);
+        FrameDecoder decoder = new FrameDecoder(10, ByteBudget.unlimited());
         assertThat(decoder.decode(Unpooled.buffer().writeInt(FrameDecoder.ABORT_MARKER)))
                 .isEqualTo(Item.ABORT);
         assertThat(decoder.decode(Unpooled.buffer().writeInt(FrameDecoder.END_MARKER)))
@@ -76,9 +76,11 @@ class FrameDecoderTest {
 
     @Test
     void allocatesNoMemoryForAnnouncedLength() {
-        FrameDecoder decoder = new FrameDecoder(Integer.MAX_VALUE);
+        FrameDecoder decoder = new FrameDecoder(Integer.MAX_VALUE, ByteBudget.unlimited());
         ByteBuf header = Unpooled.buffer().writeInt(Integer.MAX_VALUE).writeByte(1);
         assertThat(decoder.decode(header)).isEqualTo(Item.NEED_MORE);
-        assertThat(new FrameDecoder(10).decode(Unpooled.buffer().writeInt(11))).isEqualTo(Item.TOO_LARGE);
+        assertThat(new FrameDecoder(10, ByteBudget.unlimited())
+                        .decode(Unpooled.buffer().writeInt(11)))
+                .isEqualTo(Item.TOO_LARGE);
     }
 }

@@ -37,7 +37,7 @@ public final class FrameFuzz {
 
     /** Returns the decoded items up to the first one that ends the stream. */
     private static List<String> items(byte[] stream, int pieceBytes, int maxFrameBytes) {
-        FrameDecoder decoder = new FrameDecoder(maxFrameBytes);
+        FrameDecoder decoder = new FrameDecoder(maxFrameBytes, ByteBudget.unlimited());
         List<String> items = new ArrayList<>();
         for (int at = 0; at < stream.length; at += pieceBytes) {
             ByteBuf piece = Unpooled.wrappedBuffer(stream, at, Math.min(pieceBytes, stream.length - at));

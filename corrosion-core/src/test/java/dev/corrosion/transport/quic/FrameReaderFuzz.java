@@ -44,7 +44,7 @@ public final class FrameReaderFuzz {
 
     /** Returns what the decoder reads. A stream without an end counts as aborted. */
     private static List<String> expected(byte[] stream) {
-        FrameDecoder decoder = new FrameDecoder(MAX_FRAME_BYTES);
+        FrameDecoder decoder = new FrameDecoder(MAX_FRAME_BYTES, ByteBudget.unlimited());
         ByteBuf bytes = Unpooled.wrappedBuffer(stream);
         List<String> items = new ArrayList<>();
         FrameDecoder.Item item = decoder.decode(bytes);

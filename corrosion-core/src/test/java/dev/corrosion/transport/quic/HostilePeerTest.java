@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Software;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.ExchangeResponder;
 import dev.corrosion.transport.Transport;
@@ -113,7 +115,7 @@ class HostilePeerTest {
             }
             requireAnswered();
             try (TestNode newcomer = TestNode.open(CLUSTER, options -> options)) {
-                newcomer.transport().sendFrame(node.address(), numbered(1, 8));
+                newcomer.transport().sendFrame(node.address(), Payload.of(numbered(1, 8)));
                 await().until(() -> node.listener().frames.size() == 1);
             }
             await().until(() -> node.stats().handshakesFailed() >= before + LinkTable.BUSY_HANDSHAKES);
@@ -127,7 +129,7 @@ class HostilePeerTest {
     @Tag("long")
     @Test
     void refusesRepeatedConnectionsOfStrangers() throws Exception {
-        NodeIdentity stranger = STRANGERS.issue(new ActorId(UUID.randomUUID()), Instant.now());
+        NodeIdentity stranger = STRANGERS.issue(new ActorId(UUID.randomUUID()), Instant.now(), List.of());
         for (int i = 0; i < 30; i++) {
             try (RawClient client = new RawClient(node.address(), stranger, QuicContexts.PROTOCOL)) {
                 client.closed.get(2, TimeUnit.MINUTES);
@@ -248,7 +250,7 @@ class HostilePeerTest {
     /** Checks that another peer gets an answer in time. */
     private void requireAnswered() {
         CompletionHandler handler = new CompletionHandler();
-        other.transport().exchange(node.address(), REQUEST, handler);
+        other.transport().exchange(node.address(), Payload.of(REQUEST), handler);
         assertThat(handler.ended).succeedsWithin(Duration.ofMinutes(2));
     }
 
@@ -278,10 +280,12 @@ class HostilePeerTest {
     }
 
     private RawClient member(ActorId actor) throws Exception {
-        RawClient client = new RawClient(node.address(), CLUSTER.issue(actor, Instant.now()), QuicContexts.PROTOCOL);
+        RawClient client =
+                new RawClient(node.address(), CLUSTER.issue(actor, Instant.now(), List.of()), QuicContexts.PROTOCOL);
         long before = node.stats().connectionsOpened();
-        client.write(frame(
-                new HelloFrame(actor, 1, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9), "").encode()));
+        client.write(frame(new HelloFrame(
+                        actor, 1, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9), "", Software.UNANNOUNCED)
+                .encode()));
         await().until(() -> node.stats().connectionsOpened() > before);
         return client;
     }

@@ -7,6 +7,7 @@ import dev.corrosion.transport.identity.ClusterAuthority;
 import dev.corrosion.transport.identity.NodeIdentity;
 import java.security.Principal;
 import java.time.Instant;
+import java.util.List;
 import java.util.UUID;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -17,8 +18,8 @@ class IdentityKeyManagerTest {
 
     private static final Principal[] OTHERS = {new X500Principal("CN=another authority")};
 
-    private final NodeIdentity identity =
-            ClusterAuthority.development().issue(new ActorId(new UUID(7, 1)), Instant.parse("2026-01-01T00:00:00Z"));
+    private final NodeIdentity identity = ClusterAuthority.development()
+            .issue(new ActorId(new UUID(7, 1)), Instant.parse("2026-01-01T00:00:00Z"), List.of());
     private final IdentityKeyManager keys = new IdentityKeyManager(identity);
 
     @Test

@@ -4,6 +4,7 @@ import static dev.corrosion.transport.quic.QuicTransportTest.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.feature.Payload;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -34,14 +35,14 @@ class LostPeerTest {
         try (TestNode b = TestNode.open();
                 Relay relay = new Relay(b.address());
                 TestNode a = TestNode.open(LostPeerTest::shortTimeout)) {
-            a.transport().sendFrame(relay.address(), numbered(0, 8));
+            a.transport().sendFrame(relay.address(), Payload.of(numbered(0, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             relay.interrupted = true;
-            a.transport().sendFrame(relay.address(), numbered(1, 8));
+            a.transport().sendFrame(relay.address(), Payload.of(numbered(1, 8)));
             await().until(() -> a.stats().connections() == 0);
             relay.interrupted = false;
             await().until(() -> {
-                a.transport().sendFrame(relay.address(), numbered(2, 8));
+                a.transport().sendFrame(relay.address(), Payload.of(numbered(2, 8)));
                 return b.listener().frames.size() > 1;
             });
         }
@@ -52,7 +53,7 @@ class LostPeerTest {
     void keepsIdleLinkOpen() {
         try (TestNode a = TestNode.open(LostPeerTest::shortTimeout);
                 TestNode b = TestNode.open(LostPeerTest::shortTimeout)) {
-            a.transport().sendFrame(b.address(), numbered(0, 8));
+            a.transport().sendFrame(b.address(), Payload.of(numbered(0, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             await().during(Duration.ofSeconds(3))
                     .until(() -> a.stats().connections() == 1 && b.stats().connections() == 1);
@@ -64,10 +65,10 @@ class LostPeerTest {
         try (TestNode b = TestNode.open();
                 Relay relay = new Relay(b.address());
                 TestNode a = TestNode.open()) { // closed first, while its peer can still answer
-            a.transport().sendFrame(relay.address(), numbered(0, 8));
+            a.transport().sendFrame(relay.address(), Payload.of(numbered(0, 8)));
             await().until(() -> b.listener().frames.size() == 1);
-            a.transport().sendFrame(b.address(), numbered(1, 8));
-            a.transport().sendFrame(relay.address(), numbered(2, 8));
+            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
+            a.transport().sendFrame(relay.address(), Payload.of(numbered(2, 8)));
             await().until(() -> b.listener().frames.size() == 3);
             assertThat(QuicTransportTest.numbers(b)).containsExactly(0, 1, 2);
             assertThat(a.stats().connectionsOpened()).isEqualTo(1);
@@ -83,7 +84,7 @@ class LostPeerTest {
             for (int i = 0; i < count; i++) {
                 nodes.add(TestNode.open());
             }
-            nodes.forEach(node -> node.transport().sendFrame(hub.address(), numbered(0, 8)));
+            nodes.forEach(node -> node.transport().sendFrame(hub.address(), Payload.of(numbered(0, 8))));
             await().until(() -> hub.listener().frames.size() == count);
         } finally {
             nodes.forEach(TestNode::close);

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.InsecureClusterException;
+import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Software;
 import dev.corrosion.transport.Transport;
 import dev.corrosion.transport.identity.ClusterAuthority;
 import dev.corrosion.transport.identity.NodeIdentity;
@@ -19,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -35,7 +38,7 @@ class RefusalTest {
         try (TestNode a = TestNode.open(ONE, UnaryOperator.identity());
                 TestNode b = TestNode.open(
                         ClusterAuthority.fromSecret("a secret that is only used in tests"), UnaryOperator.identity())) {
-            a.transport().sendFrame(b.address(), numbered(1, 8));
+            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             assertThat(a.listener().refusals).isEmpty();
         }
@@ -45,7 +48,7 @@ class RefusalTest {
     void refusesNodeWithOtherSecretAndReportsOnBothSides() {
         try (TestNode a = TestNode.open(ONE, UnaryOperator.identity());
                 TestNode b = TestNode.open(TWO, UnaryOperator.identity())) {
-            a.transport().sendFrame(b.address(), numbered(1, 8));
+            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
             await().until(() ->
                     !a.listener().refusals.isEmpty() && !b.listener().refusals.isEmpty());
             assertThat(a.listener().refusals.get(0))
@@ -66,7 +69,7 @@ class RefusalTest {
         try (TestNode a = TestNode.open(ONE, UnaryOperator.identity());
                 TestNode b = TestNode.open(TWO, UnaryOperator.identity())) {
             await().until(() -> {
-                b.transport().sendFrame(a.address(), numbered(1, 8));
+                b.transport().sendFrame(a.address(), Payload.of(numbered(1, 8)));
                 return b.listener().shed.size() >= 5;
             });
             assertThat(b.listener().refusals).hasSize(1);
@@ -77,7 +80,7 @@ class RefusalTest {
     void reportsMissingSecretOfDevelopmentNode() {
         try (TestNode a = TestNode.open();
                 TestNode b = TestNode.open(ONE, UnaryOperator.identity())) {
-            a.transport().sendFrame(b.address(), numbered(1, 8));
+            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
             await().until(() ->
                     !a.listener().refusals.isEmpty() && !b.listener().refusals.isEmpty());
             assertThat(a.listener().refusals.get(0)).contains("this node has no corrosion.security.secret");
@@ -86,7 +89,7 @@ class RefusalTest {
 
     @Test
     void refusesClientWithForeignCertificate() throws Exception {
-        NodeIdentity stranger = TWO.issue(new ActorId(UUID.randomUUID()), Instant.now());
+        NodeIdentity stranger = TWO.issue(new ActorId(UUID.randomUUID()), Instant.now(), List.of());
         try (TestNode b = TestNode.open(ONE, UnaryOperator.identity());
                 RawClient client = new RawClient(b.address(), stranger, QuicContexts.PROTOCOL)) {
             QuicConnectionCloseEvent closed = client.closed.get(2, TimeUnit.MINUTES);
@@ -110,7 +113,7 @@ class RefusalTest {
     @Tag("long")
     @Test
     void refusesClientWithOtherProtocol() {
-        NodeIdentity member = ONE.issue(new ActorId(UUID.randomUUID()), Instant.now());
+        NodeIdentity member = ONE.issue(new ActorId(UUID.randomUUID()), Instant.now(), List.of());
         try (TestNode b = TestNode.open(ONE, UnaryOperator.identity())) {
             assertThatThrownBy(() -> new RawClient(b.address(), member, "something-else/1"))
                     .hasCauseInstanceOf(QuicClosedChannelException.class);
@@ -127,9 +130,9 @@ class RefusalTest {
                         self,
                         TestNode.DEVELOPMENT,
                         UnaryOperator.identity(),
-                        hello -> new HelloFrame(other, hello.instance(), hello.address(), ""));
+                        hello -> new HelloFrame(other, hello.instance(), hello.address(), "", Software.UNANNOUNCED));
                 TestNode b = TestNode.open()) {
-            a.transport().sendFrame(b.address(), numbered(1, 8));
+            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
             await().until(() ->
                     !a.listener().refusals.isEmpty() && !b.listener().refusals.isEmpty());
             String reason = "the greeting names actor " + other + ", but the certificate " + self;
@@ -147,7 +150,7 @@ class RefusalTest {
     void refusesNodeOfOtherCluster() {
         try (TestNode a = TestNode.open(ONE, options -> options.withCluster("blue"));
                 TestNode b = TestNode.open(ONE, options -> options.withCluster("green"))) {
-            a.transport().sendFrame(b.address(), numbered(1, 8));
+            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
             await().until(() ->
                     !a.listener().refusals.isEmpty() && !b.listener().refusals.isEmpty());
             assertThat(a.listener().refusals.get(0)).contains("blue", "green", "corrosion.cluster.id");
@@ -163,7 +166,7 @@ class RefusalTest {
                         TestNode.open(same, TestNode.DEVELOPMENT, UnaryOperator.identity(), UnaryOperator.identity());
                 TestNode b =
                         TestNode.open(same, TestNode.DEVELOPMENT, UnaryOperator.identity(), UnaryOperator.identity())) {
-            a.transport().sendFrame(b.address(), numbered(1, 8));
+            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
             await().until(() -> !b.listener().frames.isEmpty());
             assertThat(a.listener().refusals).isEmpty();
             assertThat(b.listener().refusals).isEmpty();
@@ -173,9 +176,10 @@ class RefusalTest {
     @Test
     void closesLinkOnTooLargeFrame() throws Exception {
         ActorId actor = new ActorId(UUID.randomUUID());
-        NodeIdentity identity = TestNode.DEVELOPMENT.issue(actor, Instant.now());
-        byte[] hello =
-                new HelloFrame(actor, 1, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9), "").encode();
+        NodeIdentity identity = TestNode.DEVELOPMENT.issue(actor, Instant.now(), List.of());
+        byte[] hello = new HelloFrame(
+                        actor, 1, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9), "", Software.UNANNOUNCED)
+                .encode();
         try (TestNode b = TestNode.open();
                 RawClient client = new RawClient(b.address(), identity, QuicContexts.PROTOCOL)) {
             client.write(
@@ -189,7 +193,7 @@ class RefusalTest {
 
     @Test
     void closesLinkOnTooLargeGreeting() throws Exception {
-        NodeIdentity identity = TestNode.DEVELOPMENT.issue(new ActorId(UUID.randomUUID()), Instant.now());
+        NodeIdentity identity = TestNode.DEVELOPMENT.issue(new ActorId(UUID.randomUUID()), Instant.now(), List.of());
         try (TestNode b = TestNode.open();
                 RawClient client = new RawClient(b.address(), identity, QuicContexts.PROTOCOL)) {
             client.write(Unpooled.buffer().writeInt(QuicLink.MAX_HELLO_BYTES + 1));
@@ -199,7 +203,7 @@ class RefusalTest {
 
     @Test
     void closesLinkWithoutGreeting() throws Exception {
-        NodeIdentity identity = TestNode.DEVELOPMENT.issue(new ActorId(UUID.randomUUID()), Instant.now());
+        NodeIdentity identity = TestNode.DEVELOPMENT.issue(new ActorId(UUID.randomUUID()), Instant.now(), List.of());
         try (TestNode b = TestNode.open(options -> options.withTimeouts(TestNode.NEVER_IDLE, Duration.ofMillis(300)));
                 RawClient client = new RawClient(b.address(), identity, QuicContexts.PROTOCOL)) {
             assertThat(client.closed.get(2, TimeUnit.MINUTES).error()).isEqualTo(ErrorCode.TIMEOUT.code());
@@ -208,7 +212,7 @@ class RefusalTest {
 
     @Test
     void restrictsDevelopmentIdentityToLoopback() {
-        NodeIdentity identity = TestNode.DEVELOPMENT.issue(new ActorId(UUID.randomUUID()), Instant.now());
+        NodeIdentity identity = TestNode.DEVELOPMENT.issue(new ActorId(UUID.randomUUID()), Instant.now(), List.of());
         QuicOptions everywhere = new TestOptions(new InetSocketAddress(0), identity).build();
         assertThatThrownBy(() -> QuicTransport.open(everywhere))
                 .isInstanceOf(InsecureClusterException.class)
@@ -218,7 +222,7 @@ class RefusalTest {
 
         try (TestNode a = TestNode.open()) {
             InetSocketAddress elsewhere = new InetSocketAddress(address(192, 0, 2, 1), 8787);
-            a.transport().sendFrame(elsewhere, numbered(1, 8));
+            a.transport().sendFrame(elsewhere, Payload.of(numbered(1, 8)));
             await().until(() -> a.listener().shed.contains(elsewhere));
             assertThat(a.listener().refusals.get(0)).contains("set corrosion.security.secret on all nodes");
             assertThat(a.stats().handshakesFailed()).isZero();

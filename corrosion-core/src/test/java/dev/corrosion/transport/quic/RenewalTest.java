@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Software;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.ExchangeResponder;
 import dev.corrosion.transport.identity.CertificateFacts;
@@ -32,7 +34,7 @@ class RenewalTest {
     private static final int FRAMES = 3_000;
 
     private static NodeIdentity newIdentity(TestNode node) {
-        return TestNode.DEVELOPMENT.issue(node.actorId(), Instant.now());
+        return TestNode.DEVELOPMENT.issue(node.actorId(), Instant.now(), List.of());
     }
 
     private static String seenFingerprint(TestNode by, TestNode of) {
@@ -46,8 +48,8 @@ class RenewalTest {
                 TestNode b = TestNode.open()) {
             NodeIdentity next = newIdentity(a);
             for (int i = 0; i < FRAMES; i++) {
-                a.transport().sendFrame(b.address(), numbered(i, 100));
-                b.transport().sendFrame(a.address(), numbered(i, 100));
+                a.transport().sendFrame(b.address(), Payload.of(numbered(i, 100)));
+                b.transport().sendFrame(a.address(), Payload.of(numbered(i, 100)));
                 if (i == FRAMES / 3) {
                     await().until(() -> !b.listener().frames.isEmpty());
                     a.transport().renew(next);
@@ -91,7 +93,7 @@ class RenewalTest {
                 answering.complete(responder);
             };
             Answers answers = new Answers();
-            a.transport().exchange(b.address(), numbered(0, 8), answers);
+            a.transport().exchange(b.address(), Payload.of(numbered(0, 8)), answers);
             await().until(() -> answers.frames.size() == 1);
             NodeIdentity next = newIdentity(b);
             b.transport().renew(next);
@@ -121,26 +123,31 @@ class RenewalTest {
                         new ActorId(UUID.randomUUID()),
                         TestNode.DEVELOPMENT,
                         options -> options,
-                        hello -> new HelloFrame(hello.actorId(), hello.instance(), closedPort, hello.cluster()))) {
-            b.transport().sendFrame(a.address(), numbered(0, 8));
+                        hello -> new HelloFrame(
+                                hello.actorId(),
+                                hello.instance(),
+                                closedPort,
+                                hello.cluster(),
+                                Software.UNANNOUNCED))) {
+            b.transport().sendFrame(a.address(), Payload.of(numbered(0, 8)));
             await().until(() -> a.listener().frames.size() == 1);
             String before = seenFingerprint(b, a);
             NodeIdentity next = newIdentity(a);
             a.transport().renew(next);
 
             // Both directions still use the old link.
-            a.transport().sendFrame(closedPort, numbered(1, 8));
-            b.transport().sendFrame(a.address(), numbered(2, 8));
+            a.transport().sendFrame(closedPort, Payload.of(numbered(1, 8)));
+            b.transport().sendFrame(a.address(), Payload.of(numbered(2, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             await().until(() -> a.listener().frames.size() == 2);
             assertThat(seenFingerprint(b, a)).isEqualTo(before);
 
             await().until(() -> a.stats().connections() == 0);
             assertThat(a.stats().handshakesFailed()).isEqualTo(LinkRenewer.MAX_ATTEMPTS);
-            b.transport().sendFrame(a.address(), numbered(3, 8));
+            b.transport().sendFrame(a.address(), Payload.of(numbered(3, 8)));
             await().until(() -> a.listener().frames.size() == 3);
             assertThat(seenFingerprint(b, a)).isEqualTo(CertificateFacts.fingerprint(next.certificate()));
-            a.transport().sendFrame(closedPort, numbered(4, 8));
+            a.transport().sendFrame(closedPort, Payload.of(numbered(4, 8)));
             await().until(() -> b.listener().frames.size() == 2);
         }
     }
@@ -149,13 +156,13 @@ class RenewalTest {
     void closesLinkOfRevokedPeerWithReason() {
         try (TestNode a = TestNode.open();
                 TestNode b = TestNode.open()) {
-            a.transport().sendFrame(b.address(), numbered(1, 8));
+            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             a.transport().revoke(Revocations.parse(List.of(b.actorId().toString())));
             await().until(() -> a.stats().connections() == 0 && b.stats().connections() == 0);
             assertThat(b.listener().refusals)
                     .anyMatch(reason -> reason.contains("actor " + b.actorId() + " has been revoked"));
-            b.transport().sendFrame(a.address(), numbered(2, 8));
+            b.transport().sendFrame(a.address(), Payload.of(numbered(2, 8)));
             await().until(() -> !b.listener().shed.isEmpty());
             assertThat(a.listener().frames).isEmpty();
         }

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
@@ -39,7 +40,8 @@ record TestNode(ActorId actorId, QuicTransport transport, RecordingListener list
             UnaryOperator<TestOptions> change,
             UnaryOperator<HelloFrame> greeting) {
         TestOptions options = new TestOptions(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), authority.issue(actorId, Instant.now()));
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                authority.issue(actorId, Instant.now(), List.of()));
         options = options.withTimeouts(NEVER_IDLE, PATIENCE);
         QuicTransport transport = QuicTransport.open(change.apply(options).build(), Clock.systemUTC(), greeting);
         RecordingListener listener = new RecordingListener();

@@ -1,6 +1,7 @@
 package dev.corrosion.transport.quic;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.feature.Software;
 import dev.corrosion.fuzz.Fuzzing;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -72,7 +73,8 @@ class TransportFuzzTest {
                         new ActorId(new UUID(1, 2)),
                         -3,
                         new InetSocketAddress(InetAddress.getByAddress(address), 8787),
-                        cluster)
+                        cluster,
+                        Software.UNANNOUNCED)
                 .encode();
     }
 

@@ -22,10 +22,6 @@ record ListenerSettings(
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
-    ListenerSettings(Statement query, String name, Delivery delivery, List<String> key, int concurrency) {
-        this(query, name, delivery, key, concurrency, "", StartFrom.EXISTING_ROWS);
-    }
-
     DeliveryOptions.Kind kind(ListenerMethod method) {
         if (method.isScheduled()) {
             return DeliveryOptions.Kind.RUNS;

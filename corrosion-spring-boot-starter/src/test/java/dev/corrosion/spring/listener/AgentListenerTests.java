@@ -28,8 +28,14 @@ class AgentListenerTests {
                 new CorrosionListeners(template, Duration.ofSeconds(1), Duration.ofSeconds(1))) {
             ListenerMethod method =
                     ListenerMethod.of(new Mailer(), Mailer.class, Mailer.class.getDeclaredMethod("mail", Change.class));
-            ListenerSettings settings =
-                    new ListenerSettings(Statement.of("SELECT id FROM orders"), "mailer", delivery, List.of(), 1);
+            ListenerSettings settings = new ListenerSettings(
+                    Statement.of("SELECT id FROM orders"),
+                    "mailer",
+                    delivery,
+                    List.of(),
+                    1,
+                    "",
+                    StartFrom.EXISTING_ROWS);
 
             assertThatExceptionOfType(InvalidListenerException.class)
                     .isThrownBy(() -> listeners.add(method, settings))

@@ -95,7 +95,14 @@ class RunningListenerTests {
     private void listen(String method, Class<?> parameter) throws Exception {
         listeners.add(
                 ListenerMethod.of(target, Target.class, Target.class.getDeclaredMethod(method, parameter)),
-                new ListenerSettings(Statement.of("SELECT n FROM t"), "", Delivery.EVERY_INSTANCE, List.of(), 1));
+                new ListenerSettings(
+                        Statement.of("SELECT n FROM t"),
+                        "",
+                        Delivery.EVERY_INSTANCE,
+                        List.of(),
+                        1,
+                        "",
+                        StartFrom.EXISTING_ROWS));
         listeners.start();
     }
 

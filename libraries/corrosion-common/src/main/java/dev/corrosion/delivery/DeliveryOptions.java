@@ -49,19 +49,6 @@ public record DeliveryOptions(
         }
     }
 
-    /** Creates options for all rows, in an application without a name. */
-    public DeliveryOptions(
-            String name,
-            Statement query,
-            List<String> key,
-            int concurrency,
-            int maxAttempts,
-            Duration firstRetry,
-            Duration lastRetry,
-            Duration joinTimeout) {
-        this(name, query, key, concurrency, maxAttempts, firstRetry, lastRetry, joinTimeout, "", Kind.ALL_ROWS);
-    }
-
     /** Returns the delay after this number of consecutive failures. */
     Duration retryAfter(int failures) {
         Duration delay = firstRetry.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
