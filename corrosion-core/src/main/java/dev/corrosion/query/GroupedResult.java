@@ -1,7 +1,6 @@
 package dev.corrosion.query;
 
 import dev.corrosion.query.plan.Collation;
-import dev.corrosion.query.plan.FromTable;
 import dev.corrosion.query.plan.GroupPlan;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -77,8 +76,7 @@ final class GroupedResult implements KeptResult {
 
     @Override
     public List<ResultChange> update(Connection snapshot, ChangedRows changed) throws SQLException {
-        KeyedRows.Changes changes = rows.affected(snapshot, changed);
-        return apply(snapshot, changes == null ? rows.all(snapshot, last(changed)) : changes);
+        return apply(snapshot, rows.after(snapshot, changed));
     }
 
     @Override
@@ -100,11 +98,6 @@ final class GroupedResult implements KeptResult {
     @Override
     public void eachHeld(DependencyListener holding) {
         rows.eachHeld(holding);
-    }
-
-    private @Nullable Cause last(ChangedRows changed) {
-        return changed.last(
-                plan.rows().sources().stream().map(FromTable::tableName).toList());
     }
 
     private List<ResultChange> apply(Connection snapshot, KeyedRows.Changes changes) throws SQLException {

@@ -1,6 +1,5 @@
 package dev.corrosion.query;
 
-import dev.corrosion.query.plan.FromTable;
 import dev.corrosion.query.plan.KeyedPlan;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,8 +34,7 @@ final class KeyedResult implements KeptResult {
 
     @Override
     public List<ResultChange> update(Connection snapshot, ChangedRows changed) throws SQLException {
-        KeyedRows.Changes changes = rows.affected(snapshot, changed);
-        return apply(changes == null ? rows.all(snapshot, last(changed)) : changes);
+        return apply(rows.after(snapshot, changed));
     }
 
     @Override
@@ -54,10 +52,6 @@ final class KeyedResult implements KeptResult {
     @Override
     public void eachHeld(DependencyListener holding) {
         rows.eachHeld(holding);
-    }
-
-    private @Nullable Cause last(ChangedRows changed) {
-        return changed.last(plan.sources().stream().map(FromTable::tableName).toList());
     }
 
     private List<ResultChange> apply(KeyedRows.Changes changes) {

@@ -80,11 +80,19 @@ final class KeyedRows<E> {
         return new Changes(affected, members);
     }
 
-    /**
-     * Returns what the changes affect; null if that is everything, or so much that a complete query is cheaper. Nothing
-     * is stored before {@link #keep}.
-     */
-    @Nullable Changes affected(Connection snapshot, ChangedRows changed) throws SQLException {
+    /** Returns the state of what the changes affect. Nothing is stored before {@link #keep}. */
+    Changes after(Connection snapshot, ChangedRows changed) throws SQLException {
+        Changes changes = affected(snapshot, changed);
+        if (changes != null) {
+            return changes;
+        }
+        return all(
+                snapshot,
+                changed.last(plan.sources().stream().map(FromTable::tableName).toList()));
+    }
+
+    /** Returns what the changes affect; null if that is everything, or so much that a complete query is cheaper. */
+    private @Nullable Changes affected(Connection snapshot, ChangedRows changed) throws SQLException {
         List<List<ChangedKey>> keys = new ArrayList<>();
         int count = 0;
         for (FromTable source : plan.sources()) {

@@ -61,12 +61,7 @@ public final class PrometheusTargets implements ApiExtension {
 
     @Override
     public ApiResponse answer(Call call) {
-        if (!call.path().equals(PATH)) {
-            throw ApiException.notFound("no such path: " + call.path());
-        }
-        if (!call.method().equals("GET")) {
-            throw ApiException.methodNotAllowed("GET");
-        }
+        call.require("GET", PATH);
         call.permissions().requireRead("services");
         call.permissions().requireRead("checks");
         call.permissions().requireRead("machines");

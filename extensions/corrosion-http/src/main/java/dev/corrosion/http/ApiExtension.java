@@ -101,6 +101,17 @@ public interface ApiExtension {
         public String text() {
             return new String(body, StandardCharsets.UTF_8);
         }
+
+        /** Fails with status 404 if the request has another path, and with 405 if it has another method. */
+        @Internal
+        public void require(String onlyMethod, String onlyPath) {
+            if (!path.equals(onlyPath)) {
+                throw ApiException.notFound("no such path: " + path);
+            }
+            if (!method.equals(onlyMethod)) {
+                throw ApiException.methodNotAllowed(onlyMethod);
+            }
+        }
     }
 
     /** Permissions of the client that sent the request. */

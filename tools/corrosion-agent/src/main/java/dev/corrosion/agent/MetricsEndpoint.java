@@ -1,6 +1,5 @@
 package dev.corrosion.agent;
 
-import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.spring.CorrosionDatabases;
@@ -52,12 +51,7 @@ final class MetricsEndpoint implements ApiExtension, AutoCloseable {
 
     @Override
     public ApiResponse answer(Call call) {
-        if (!call.path().equals(PATH)) {
-            throw ApiException.notFound("no such path: " + call.path());
-        }
-        if (!call.method().equals("GET")) {
-            throw ApiException.methodNotAllowed("GET");
-        }
+        call.require("GET", PATH);
         byte[] text = registry().scrape(TYPE).getBytes(StandardCharsets.UTF_8);
         return new ApiResponse(OK, Map.of("content-type", TYPE), new ApiResponse.Content(text));
     }

@@ -35,12 +35,7 @@ final class SchemaEndpoint implements ApiExtension {
 
     @Override
     public ApiResponse answer(Call call) {
-        if (!call.path().equals(PATH)) {
-            throw ApiException.notFound("no such path: " + call.path());
-        }
-        if (!call.method().equals("PUT")) {
-            throw ApiException.methodNotAllowed("PUT");
-        }
+        call.require("PUT", PATH);
         call.permissions().requireWrite("*");
         try {
             Map<String, Object> response = new TreeMap<>();
