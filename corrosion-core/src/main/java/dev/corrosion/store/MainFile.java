@@ -31,6 +31,8 @@ final class MainFile {
     private static final int WRITE_FORMAT = 18;
     private static final int WAL_FORMAT = 2;
     private static final int CHANGE_COUNTER = 24;
+    private static final int PAGES = 28;
+    private static final int AFTER_FREE_LIST = 40;
 
     private final Path file;
     private final FileChannel channel;
@@ -96,8 +98,16 @@ final class MainFile {
             return false;
         }
         return header.remaining() < HEADER_BYTES // everything was still in the WAL
-                || now.equals(header)
+                || differsOnlyInAllocation(now)
                 || now.getInt(CHANGE_COUNTER) - header.getInt(CHANGE_COUNTER) > (checkpointing ? -1 : 0);
+    }
+
+    /** The counter stays the same between two checkpoints of another program, while pages are added or freed. */
+    private boolean differsOnlyInAllocation(ByteBuffer now) {
+        int rest = HEADER_BYTES - AFTER_FREE_LIST;
+        return now.getInt(PAGES) >= header.getInt(PAGES)
+                && now.slice(0, PAGES).equals(header.slice(0, PAGES))
+                && now.slice(AFTER_FREE_LIST, rest).equals(header.slice(AFTER_FREE_LIST, rest));
     }
 
     private ByteBuffer readHeader() throws IOException {

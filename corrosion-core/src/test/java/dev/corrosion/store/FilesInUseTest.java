@@ -100,6 +100,28 @@ class FilesInUseTest {
         requireRows(rounds);
     }
 
+    /** The file grows between two checkpoints, which SQLite does without a new change counter in the header. */
+    @Test
+    void survivesRepeatedCheckpointsOfAnotherProgram() throws Exception {
+        try (TestDatabase test = new TestDatabase(file);
+                Connection other = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement checkpoint = other.createStatement()) {
+            for (int round = 1; round <= 5; round++) {
+                String grow = "INSERT INTO large (bytes) VALUES (zeroblob(100000))";
+                test.database
+                        .write(connection -> {
+                            TestDatabase.run(connection, grow);
+                            return true;
+                        })
+                        .join();
+                checkpoint.execute("PRAGMA wal_checkpoint(PASSIVE)");
+                test.database.write(test.insert(round)).join();
+            }
+
+            assertThat(test.values()).containsExactly(1L, 2L, 3L, 4L, 5L);
+        }
+    }
+
     @Tag("long")
     @Test
     void survivesForeignReadsUnderHeavyWrites() throws Exception {
