@@ -3,6 +3,7 @@ package dev.corrosion.postgres.server;
 import static dev.corrosion.postgres.server.RawClient.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,8 +67,9 @@ class RandomMessagesTests {
 
     @Tag("long")
     @Test
+    @Tag("nightly")
     void areAnsweredWithManySeeds() throws IOException {
-        for (long seed = 100; seed < 1500; seed++) {
+        for (long seed = 100; seed < Tier.choose(400, 1500); seed++) {
             run(seed);
         }
     }

@@ -2,6 +2,7 @@ package dev.corrosion.cli.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Tier;
 import dev.corrosion.cli.TestAgent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -53,8 +54,9 @@ class ConfigOracleTests {
 
     @Test
     @Tag("long")
+    @Tag("nightly")
     void manySeeds(@TempDir Path directory) throws IOException {
-        check(directory, 6, Integer.getInteger("config.seeds", 40));
+        check(directory, 6, Integer.getInteger("config.seeds", Tier.choose(12, 40)));
     }
 
     private static void check(Path directory, int first, int seeds) throws IOException {
