@@ -17,7 +17,7 @@ public final class TestDefaults implements LauncherSessionListener {
         Awaitility.setDefaultPollDelay(Duration.ZERO);
         // Most conditions hold within milliseconds. One that takes longer is asked for less often, since that costs
         // too.
-        Awaitility.setDefaultPollInterval((polls, previous) -> Duration.ofMillis(Math.min(2L * polls, 50)));
+        Awaitility.setDefaultPollInterval((polls, previous) -> Duration.ofMillis(Math.min(10L * polls, 50)));
         // Otherwise each application with WebFlux takes two seconds to stop.
         System.setProperty("reactor.netty.ioShutdownQuietPeriod", "0");
     }
