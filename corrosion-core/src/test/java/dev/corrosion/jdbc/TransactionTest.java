@@ -94,6 +94,7 @@ class TransactionTest {
             long last = node.versions();
             await().untilAsserted(() -> assertThat(
                             other.corrosion.status().versions().get(node.corrosion.actorId()))
+                    .isNotNull()
                     .satisfies(versions -> assertThat(versions.head()).isEqualTo(last))
                     .satisfies(versions -> assertThat(versions.missing()).isZero()));
         }

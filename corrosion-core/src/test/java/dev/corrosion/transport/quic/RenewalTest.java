@@ -25,6 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -62,13 +63,23 @@ class RenewalTest {
                     await().until(() -> b.listener().frames.size() > sent - 500);
                 }
             }
+            // The replacement begins after a pause, and frames keep flowing until it has happened.
+            AtomicInteger total = new AtomicInteger(FRAMES);
+            await().until(() -> {
+                boolean replaced = seenFingerprint(b, a).equals(CertificateFacts.fingerprint(next.certificate()));
+                for (int i = 0; i < 100; i++) {
+                    Payload frame = Payload.of(numbered(total.getAndIncrement(), 100));
+                    a.transport().sendFrame(b.address(), frame);
+                    b.transport().sendFrame(a.address(), frame);
+                }
+                return replaced;
+            });
             await().untilAsserted(() -> {
-                assertThat(numbers(a)).hasSize(FRAMES);
-                assertThat(numbers(b)).hasSize(FRAMES);
+                assertThat(numbers(a)).hasSize(total.get());
+                assertThat(numbers(b)).hasSize(total.get());
             });
             assertThat(a.listener().shed).isEmpty();
             assertThat(b.listener().shed).isEmpty();
-            await().until(() -> seenFingerprint(b, a).equals(CertificateFacts.fingerprint(next.certificate())));
             // Replaced links are closed long before the idle timeout.
             await().until(() -> a.stats().connections() <= 2 && b.stats().connections() <= 2);
         }

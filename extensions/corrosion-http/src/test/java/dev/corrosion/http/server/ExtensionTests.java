@@ -63,14 +63,22 @@ class ExtensionTests {
                         new HttpApi(node.corrosion, new HttpApiOptions(List.of(), true, one), List.of(extension));
                 HttpServer server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0))) {
             List<CompletableFuture<HttpResponse<String>>> answers = new ArrayList<>();
+            // The permit is released just after a request has begun to wait, so the next one may have to be repeated.
             for (int i = 1; i <= 5; i++) {
                 answers.add(client.sendAsync(request(server, "wait"), BodyHandlers.ofString()));
                 int begun = i;
-                await().until(() -> waiting.get() == begun);
+                await().until(() -> {
+                    if (answers.get(begun - 1).isDone()) {
+                        assertThat(answers.get(begun - 1).join().statusCode()).isEqualTo(503);
+                        answers.set(begun - 1, client.sendAsync(request(server, "wait"), BodyHandlers.ofString()));
+                    }
+                    return waiting.get() == begun;
+                });
             }
-            assertThat(client.send(request(server, "tags?tag=a&tag=b"), BodyHandlers.ofString())
-                            .body())
-                    .isEqualTo("[a, b]");
+            await().untilAsserted(
+                            () -> assertThat(client.send(request(server, "tags?tag=a&tag=b"), BodyHandlers.ofString())
+                                            .body())
+                                    .isEqualTo("[a, b]"));
             answers.get(0).cancel(true);
             await().until(() -> waiting.get() == 4);
             event.tryEmitValue(ApiResponse.json(200, "\"now\""));
