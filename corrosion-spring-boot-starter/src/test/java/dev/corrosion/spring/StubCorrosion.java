@@ -77,8 +77,9 @@ public final class StubCorrosion implements Corrosion {
 
     @Override
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
+        Flux<SubscriptionEvent> current = events.asFlux(); // a test may replace the sink once it sees the options
         subscribedWith = options;
-        return events.asFlux();
+        return current;
     }
 
     @Override

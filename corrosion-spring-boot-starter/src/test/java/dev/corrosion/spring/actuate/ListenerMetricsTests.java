@@ -79,11 +79,12 @@ class ListenerMetricsTests {
             await().untilAsserted(() ->
                     assertThat(gauge(registry, "corrosion.listener.waiting")).isEqualTo(3));
             context.getBean(Mailer.class).permits.release(4);
-            await().untilAsserted(() ->
-                    assertThat(gauge(registry, "corrosion.listener.failed")).isEqualTo(1));
-            assertThat(gauge(registry, "corrosion.listener.waiting")).isZero();
-            assertThat(calls(registry, "completed")).isEqualTo(2);
-            assertThat(calls(registry, "failed")).isEqualTo(2);
+            await().untilAsserted(() -> {
+                assertThat(gauge(registry, "corrosion.listener.failed")).isEqualTo(1);
+                assertThat(gauge(registry, "corrosion.listener.waiting")).isZero();
+                assertThat(calls(registry, "completed")).isEqualTo(2);
+                assertThat(calls(registry, "failed")).isEqualTo(2);
+            });
         });
     }
 

@@ -79,7 +79,8 @@ class LocalNodesTests {
                         .bootstrap(List.of("127.0.0.1:" + a.status().address().getPort()))
                         .build())) {
             await().until(() -> b.status().activity().sync().synced());
-            assertThat(a.status().members()).extracting(Member::name).containsExactly("b");
+            await().untilAsserted(() ->
+                    assertThat(a.status().members()).extracting(Member::name).containsExactly("b"));
         }
     }
 }

@@ -11,6 +11,7 @@ import dev.corrosion.spring.autoconfigure.CorrosionListenerAutoConfiguration;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,8 +92,15 @@ class OncePerClusterTests {
                 long begin = node.query(RUNS).get(0).getLong("run");
                 int before = first.runs() + second.runs();
                 await().until(() -> first.runs() + second.runs() >= before + 3);
-                long seconds = (node.query(RUNS).get(0).getLong("run") - begin) / 1000;
-                assertThat(first.runs() + second.runs() - before).isLessThanOrEqualTo((int) seconds + 1);
+                int runs = first.runs() + second.runs() - before;
+                // The request for the latest run may not have reached the other node yet.
+                long end = Stream.of(node, two.getBean(Corrosion.class))
+                        .flatMap(each -> each.query(RUNS).stream())
+                        .mapToLong(row -> row.getLong("run"))
+                        .max()
+                        .orElseThrow();
+                long seconds = (end - begin) / 1000;
+                assertThat(runs).isLessThanOrEqualTo((int) seconds + 1);
             });
         });
     }

@@ -112,7 +112,8 @@ final class DatabaseApplications implements AutoCloseable {
     /** Waits until the others have what an application wrote to the global database. */
     void awaitKnown(ConfigurableApplicationContext application) {
         Corrosion global = application.getBean("corrosion", Corrosion.class);
-        String changes = "SELECT count(*) FROM corrosion_changes";
+        // A count would miss updates, such as that of a holder that has got its data.
+        String changes = "SELECT col_version FROM corrosion_changes ORDER BY col_version";
         await().until(() -> values(bystander, changes).equals(values(global, changes)));
     }
 
