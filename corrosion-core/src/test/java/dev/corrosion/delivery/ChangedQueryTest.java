@@ -86,7 +86,10 @@ class ChangedQueryTest {
         List<String> calls() {
             String last = "last" + System.nanoTime();
             write("INSERT INTO orders (id, total, country) VALUES ('" + last + "', 0, 'DE')");
-            await().until(() -> calls.contains("INSERT " + last) && delivery.waiting() == 0);
+            // On the thread of the delivery, which counts the waiting rows only after it has begun their calls.
+            await().until(() -> CompletableFuture.supplyAsync(
+                            () -> calls.contains("INSERT " + last) && delivery.waiting() == 0, thread::schedule)
+                    .join());
             return calls.stream().filter(call -> !call.contains("last")).toList();
         }
 

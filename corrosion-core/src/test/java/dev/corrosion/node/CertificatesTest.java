@@ -217,12 +217,13 @@ class CertificatesTest {
                 sources.get(i).set(next.get(i));
             }
             awaitCertificates(nodes, next);
+            await().until(() -> written.get() > 100);
         } finally {
             writing.set(false);
             join(writer);
         }
         nodes.forEach(node -> await().until(() -> todos(node).size() == written.get()));
-        assertThat(written.get()).isGreaterThan(100);
+
         // No member was suspected, since links were replaced and not lost.
         nodes.forEach(node -> awaitMembers(node, 2));
         nodes.forEach(node -> assertThat(node.status().warnings()).isEmpty());
@@ -273,7 +274,7 @@ class CertificatesTest {
         Files.copy(renewed.resolve("node.key"), used.resolve("node.key"), StandardCopyOption.REPLACE_EXISTING);
         String wanted = fingerprint(Pki.read(renewed));
         await().until(() -> Pki.shown(b, a.actorId()).fingerprint().equals(wanted));
-        assertThat(a.status().warnings()).isEmpty();
+        await().untilAsserted(() -> assertThat(a.status().warnings()).isEmpty());
         add(b, "2");
         awaitSame(a, b);
     }

@@ -89,7 +89,7 @@ class ClusterTest {
         assertThat(todos(again)).extracting(row -> row.get("id")).contains("mine");
         awaitSame(a, again);
         assertThat(todos(again)).hasSize(1001);
-        assertThat(again.status().missingVersions()).isZero();
+        await().untilAsserted(() -> assertThat(again.status().missingVersions()).isZero());
     }
 
     /** Counts the rows of a stopped node. A running one may have caught up before it is asked. */

@@ -66,7 +66,7 @@ class DurableSubscriptionTest {
         long changeId;
         Disposable running = () -> {};
 
-        private void receive(SubscriptionEvent event) {
+        private synchronized void receive(SubscriptionEvent event) {
             if (event instanceof Columns columns) {
                 subscription = columns.subscription();
             } else if (event instanceof RowSnapshot row) {
@@ -83,6 +83,11 @@ class DurableSubscriptionTest {
                         .isEqualTo(change.type() == SubscriptionEvent.Type.DELETE ? change.row() : change.old());
             }
             events.add(event);
+        }
+
+        /** Returns the rows as they are between two events. */
+        synchronized List<Row> result() {
+            return List.copyOf(rows.values());
         }
 
         void unsubscribe() {
@@ -106,8 +111,12 @@ class DurableSubscriptionTest {
                 .subscribe(subscriber::receive, failure -> {
                     throw new AssertionError(failure);
                 });
-        await(() -> assertThat(subscriber.rows.values()).containsExactlyInAnyOrderElementsOf(node.query(query)));
+        awaitResult(subscriber, query);
         return subscriber;
+    }
+
+    private void awaitResult(Subscriber subscriber, Statement query) {
+        await(() -> assertThat(subscriber.result()).containsExactlyInAnyOrderElementsOf(node.query(query)));
     }
 
     private static void await(org.awaitility.core.ThrowingRunnable assertion) {
@@ -129,7 +138,7 @@ class DurableSubscriptionTest {
         }
         Subscriber subscriber = subscribe(query);
         node.write(Statement.of("DELETE FROM todo WHERE id = 'before0'"));
-        await(() -> assertThat(subscriber.rows.values()).containsExactlyInAnyOrderElementsOf(node.query(query)));
+        awaitResult(subscriber, query);
         subscriber.unsubscribe();
         node.write(Statement.of("UPDATE todo SET title = 'another' WHERE id = 'before1'"));
 
@@ -140,7 +149,7 @@ class DurableSubscriptionTest {
         assertThat(resumed.subscription).isEqualTo(subscriber.subscription);
         assertThat(resumed.changeId).isGreaterThan(subscriber.changeId);
         add(node, "after");
-        await(() -> assertThat(resumed.rows.values()).containsExactlyInAnyOrderElementsOf(node.query(query)));
+        awaitResult(resumed, query);
     }
 
     @Test

@@ -64,10 +64,13 @@ class FoundRegionTest {
     private boolean allKnowAllRegions() {
         Map<String, String> own = new TreeMap<>();
         for (Corrosion node : nodes) {
-            Row row = node.query(Statement.of(
-                            "SELECT name, region FROM corrosion_members WHERE id = ?",
-                            node.actorId().toString()))
-                    .get(0);
+            List<Row> rows = node.query(Statement.of(
+                    "SELECT name, region FROM corrosion_members WHERE id = ?",
+                    node.actorId().toString()));
+            if (rows.isEmpty()) {
+                return false; // a node stores its own record soon after its start
+            }
+            Row row = rows.get(0);
             own.put(String.valueOf(row.getString("name")), String.valueOf(row.getString("region")));
         }
         return own.values().stream().noneMatch(String::isEmpty)

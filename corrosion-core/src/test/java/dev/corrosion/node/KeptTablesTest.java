@@ -13,6 +13,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
+import dev.corrosion.WriteResult;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,8 +75,10 @@ class KeptTablesTest {
         return node.status().counters().getOrDefault(counter, 0L);
     }
 
-    private static void write(Corrosion node, String sql) {
-        node.write(Statement.of(sql));
+    /** Returns when the version is flushed: a node that joins earlier is synced without it. */
+    private static void write(Corrosion node, String... sql) {
+        WriteResult written = node.write(Stream.of(sql).map(Statement::of).toArray(Statement[]::new));
+        node.await(written.actorId(), written.version(), Duration.ofMinutes(2));
     }
 
     private static String rows(Corrosion node, String sql) {
@@ -245,9 +248,7 @@ class KeptTablesTest {
     @MethodSource("conflicts")
     void reportsConflictAndReplicatesTheRest(String table, String difference, boolean bySnapshot) {
         Corrosion shop = start("shop1", ORDERS + RELEASE_1);
-        shop.write(
-                Statement.of("INSERT INTO orders VALUES ('007', 'tea', 1), ('x', 'tea', 2)"),
-                Statement.of("INSERT INTO t VALUES ('x', 'a')"));
+        write(shop, "INSERT INTO orders VALUES ('007', 'tea', 1), ('x', 'tea', 2)", "INSERT INTO t VALUES ('x', 'a')");
 
         Corrosion billing = join("billing", RELEASE_1 + "CREATE TABLE " + table, bySnapshot);
 

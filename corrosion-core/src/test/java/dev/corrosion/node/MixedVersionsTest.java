@@ -138,8 +138,7 @@ class MixedVersionsTest {
             newer.sendFrame(
                     node,
                     NewerMessages.withField(new VersionHead(id, 1), "news").complete());
-            await().until(() -> counter(node, "field") == 1);
-            assertThat(counter(node, "message")).isEqualTo(1);
+            await().until(() -> counter(node, "field") == 1 && counter(node, "message") == 1);
 
             newer.ask(node, NewerMessages.message("news").complete());
             await().until(() -> newer.failed.get() == 1);

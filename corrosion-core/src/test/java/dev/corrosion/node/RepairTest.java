@@ -79,8 +79,10 @@ class RepairTest {
         add(other, "third");
         awaitMembers(strict, 1);
         await().until(() -> todos(strict).size() == 2);
-        assertThat(strict.status().warnings()).hasSize(1).allMatch(warning -> warning.contains("todo"));
-        assertThat(strict.status().missingVersions()).isEqualTo(1);
+        await().untilAsserted(() ->
+                assertThat(strict.status().warnings()).hasSize(1).allMatch(warning -> warning.contains("todo")));
+        await().untilAsserted(
+                        () -> assertThat(strict.status().missingVersions()).isEqualTo(1));
     }
 
     @Test
@@ -147,7 +149,7 @@ class RepairTest {
         Corrosion restored =
                 cluster.start(cluster.options("b", TestCluster.NO_SECRET).keepIdentity(true));
         assertThat(restored.actorId()).isEqualTo(identity);
-        await().until(() -> !restored.status().problems().isEmpty());
+        awaitFoundOutdated(restored);
         assertThatExceptionOfType(WriteException.class)
                 .isThrownBy(() -> add(restored, "refused"))
                 .withMessageContaining("Restart");
@@ -194,7 +196,7 @@ class RepairTest {
 
         Corrosion restored = cluster.start("b");
         assertThat(restored.actorId()).isEqualTo(identity);
-        await().until(() -> !restored.status().problems().isEmpty());
+        awaitFoundOutdated(restored);
         cluster.stop(restored);
 
         awaitRenewed(a, cluster.start("b"), identity);
@@ -218,6 +220,13 @@ class RepairTest {
         // Overwrites the file itself, like cp, so that only its versions reveal the older copy.
         Files.write(cluster.database("b"), Files.readAllBytes(copy));
         return identity;
+    }
+
+    /** The node reports the problem, then refuses writes, then notes that it needs a new identity. */
+    private static void awaitFoundOutdated(Corrosion restored) {
+        await().until(() -> !restored.status().problems().isEmpty());
+        Statement noted = Statement.of("SELECT 1 FROM __corrosion_meta WHERE name = 'renew'");
+        await().until(() -> !restored.query(noted).isEmpty());
     }
 
     private static void awaitRenewed(Corrosion a, Corrosion renewed, ActorId identity) {

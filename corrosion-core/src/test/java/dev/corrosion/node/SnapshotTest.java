@@ -104,8 +104,8 @@ class SnapshotTest {
         await().until(() -> todos(a).size() == ROWS);
         awaitSame(a, again);
         assertThat(again.actorId()).isEqualTo(identity);
-        assertThat(again.status().versions())
-                .containsEntry(identity, a.status().versions().get(identity));
+        await().untilAsserted(() -> assertThat(again.status().versions())
+                .containsEntry(identity, a.status().versions().get(identity)));
         assertThat(todos(a))
                 .filteredOn(row -> "mine".equals(row.getString("id")))
                 .hasSize(1);

@@ -12,6 +12,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.WriteException;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,6 +72,9 @@ class TombstoneCollectionTest {
         Corrosion stale = cluster.start(options("c"), SnapshotPolicy.NEVER);
         await().until(() -> !stale.status().problems().isEmpty());
         assertThat(stale.status().problems().get(0)).contains("empty data directory");
+        // Writes are refused shortly after the report. This one changes nothing until then.
+        await().untilAsserted(() -> assertThatThrownBy(() -> stale.write(Statement.of("DELETE FROM todo WHERE 0")))
+                .isInstanceOf(WriteException.class));
         assertThatThrownBy(() -> add(stale, "lost")).hasMessageContaining("empty data directory");
         assertThat(a.status().problems()).isEmpty();
     }

@@ -345,6 +345,8 @@ class VerifyTest {
         assertThat(bytesPerRound())
                 .as("bytes per round, which must include rows that differ")
                 .isGreaterThan(1000);
+        TestCluster.awaitSameVersions(a, c);
+        TestCluster.awaitSameVersions(b, c);
         awaitEqualLedgers();
         long before = counter(a, "bytes");
         assertThat(verify(a, b, "todo").diverged()).isZero();
