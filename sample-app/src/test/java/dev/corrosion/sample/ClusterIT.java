@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,8 +65,8 @@ class ClusterIT {
         two = second.ready();
         orders = third.ready();
         for (SampleNode node : List.of(gateway, one, two, orders)) {
-            await().until(() -> node.aliveMembers().size() == 3);
-            await().until(() -> stockUris(node).size() == 2);
+            awaitStarting().until(() -> node.aliveMembers().size() == 3);
+            awaitStarting().until(() -> stockUris(node).size() == 2);
         }
         await().until(() -> gateway.status("/orders") == 200);
     }
@@ -77,6 +78,11 @@ class ClusterIT {
                 node.close();
             }
         }
+    }
+
+    /** A node that has just started refuses queries until it has the data of the cluster. */
+    private static ConditionFactory awaitStarting() {
+        return await().ignoreExceptionsInstanceOf(IllegalStateException.class);
     }
 
     private static List<String> stockUris(SampleNode node) {
@@ -176,7 +182,7 @@ class ClusterIT {
                 .ready();
 
         assertThat(two.id()).isEqualTo(killed);
-        await().untilAsserted(() -> assertThat(
+        awaitStarting().untilAsserted(() -> assertThat(
                         two.rows(COUNTED).stream().map(row -> row.get(0).asString()))
                 .containsAll(missed));
         await().until(() -> stockUris(gateway).size() == 2 && stockUris(one).size() == 2);
@@ -217,8 +223,9 @@ class ClusterIT {
         two = SampleNode.start(directory, "stock-2", "stock", SECRET, List.of(gateway.clusterAddress()))
                 .ready();
         for (SampleNode node : List.of(gateway, one, two, orders)) {
-            await().untilAsserted(() ->
-                    assertThat(node.rows(TEA).get(0).get(0).asInt()).isEqualTo(1000 - ids.size()));
+            awaitStarting()
+                    .untilAsserted(() ->
+                            assertThat(node.rows(TEA).get(0).get(0).asInt()).isEqualTo(1000 - ids.size()));
         }
         await().until(() -> stockUris(gateway).size() == 2 && stockUris(one).size() == 2);
     }

@@ -87,7 +87,8 @@ class GatewayIT {
         paused = nodes.get(2);
         killed = nodes.get(3);
         for (SampleNode node : nodes) {
-            await().until(() -> node.get("/api/services").path("stock").size() == 3);
+            await().ignoreExceptionsInstanceOf(IllegalStateException.class) // refused until the node has the catalogue
+                    .until(() -> node.get("/api/services").path("stock").size() == 3);
         }
         nodes.get(1).put("/stock/tea/deliveries/enough", "{\"quantity\": 1000000}");
         // Wait for the routes of the discovery locator.

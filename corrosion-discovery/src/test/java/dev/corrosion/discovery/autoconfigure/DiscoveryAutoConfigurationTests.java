@@ -173,7 +173,7 @@ class DiscoveryAutoConfigurationTests {
             registry.register(Registrations.registration(otherNode, "payments", 2));
 
             await().untilAsserted(() -> assertThat(recorder.changes).hasSize(2));
-            assertThat(recorder.heartbeats).containsExactly(1L, 2L);
+            await().untilAsserted(() -> assertThat(recorder.heartbeats).containsExactly(1L, 2L));
         }
     }
 

@@ -57,9 +57,10 @@ class SharedDependencyTests {
         assertThat(applications.cluster.query(Statement.of("SELECT port FROM healthy_instances")))
                 .extracting(row -> (int) row.getLong("port"))
                 .containsExactly(ports);
-        assertThat(context.getBean(DiscoveryClient.class).getInstances("orders"))
-                .extracting(ServiceInstance::getPort)
-                .containsExactly(ports);
+        await().untilAsserted(
+                        () -> assertThat(context.getBean(DiscoveryClient.class).getInstances("orders"))
+                                .extracting(ServiceInstance::getPort)
+                                .containsExactly(ports));
     }
 
     @Test

@@ -194,15 +194,16 @@ class ConfigServerDiscoveryTests {
             peer.write(Statement.of("DELETE FROM services WHERE instance_id = 'c1'"));
             await().until(() -> discovery.instances("configs").isEmpty());
             register("c2", 4711);
-            await().until(() -> address(monitor).getPort() == 4711);
+            await().untilAsserted(() -> assertThat(addresses(monitor))
+                    .extracting(address -> URI.create(address).getPort())
+                    .containsExactly(4711));
             assertThat(output.getAll())
                     .doesNotContain("open in another node")
                     .doesNotContain("Listener failed to handle");
         }
     }
 
-    private static URI address(Object monitor) {
-        String[] addresses = Objects.requireNonNull(ReflectionTestUtils.invokeMethod(monitor, "getUri"));
-        return URI.create(addresses[0]);
+    private static String[] addresses(Object monitor) {
+        return Objects.requireNonNull(ReflectionTestUtils.invokeMethod(monitor, "getUri"));
     }
 }

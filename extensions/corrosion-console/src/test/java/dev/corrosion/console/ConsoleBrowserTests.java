@@ -125,8 +125,13 @@ class ConsoleBrowserTests {
         await().until(() -> !tab.text("#verdict").isEmpty());
     }
 
+    /** Waits for the page to change the view first, since the previous one may contain the text too. */
     private void view(String name, String expected) {
-        tab.evaluate("location.hash = " + Tab.quoted(name));
+        tab.evaluate("""
+                location.hash.slice(1) === %1$s || new Promise(changed => {
+                  addEventListener('hashchange', () => changed(), { once: true });
+                  location.hash = %1$s;
+                })""".formatted(Tab.quoted(name)));
         await().untilAsserted(() -> assertThat(tab.text("#view")).contains(expected));
     }
 
@@ -160,6 +165,7 @@ class ConsoleBrowserTests {
         assertThat(tab.evaluate("document.title").asString()).isEqualTo("(2) shop-1 · Corrosion");
         tab.screenshot(TARGET.resolve("console-overview.png"));
         tab.click(".attention a");
+        await().until(() -> tab.text("#verdict").isEmpty()); // the overview has the following text too
         await().until(() -> tab.text("#view").contains("It reports DOWN: db: connection refused."));
     }
 
@@ -171,7 +177,7 @@ class ConsoleBrowserTests {
         "instances, connection refused, dark",
         "tables, orders, light",
         "rows/prices, 9007199254740993, dark",
-        "sql, Live, light",
+        "sql, Live:, light",
         "listeners, 3 changes, light",
         "listener/mailer, no mail server, dark",
         "subscriptions, corrosion_members, dark",
@@ -211,7 +217,7 @@ class ConsoleBrowserTests {
         assertThat(tab.isTrue("document.querySelector('#view img')")).isFalse();
 
         run("SELECT item, region, cents, picture FROM prices ORDER BY item", MARKUP);
-        assertThat(tab.text("#sql-result")).contains("9007199254740993", "x'00ff'");
+        await().untilAsserted(() -> assertThat(tab.text("#sql-result")).contains("9007199254740993", "x'00ff'"));
         assertThat(tab.isTrue("document.querySelector('#view img')")).isFalse();
         assertThat(tab.evaluate(
                                 "import('./csv.js').then(csv => csv.csvLine(['=1+2', '-7', '+1e3', '@x', '-2+3', 'a;b', null]))")

@@ -181,10 +181,12 @@ class ConsoleInApplicationTests {
                 .contains(
                         "\"key\":\"eu, tea\"",
                         "\"error\":\"java.lang.IllegalStateException: no mail server for tea\""));
-        assertThat(application.get("/corrosion/api/listeners").body())
-                .contains("{\"name\":\"mailer\",\"instances\":1,\"handled\":1,\"failed\":1}");
-        assertThat(application.get("/corrosion/api/runs?listener=mailer").body())
-                .contains("\"node\":\"shop-1\"");
+        await().untilAsserted(() -> {
+            assertThat(application.get("/corrosion/api/listeners").body())
+                    .contains("{\"name\":\"mailer\",\"instances\":1,\"handled\":1,\"failed\":1}");
+            assertThat(application.get("/corrosion/api/runs?listener=mailer").body())
+                    .contains("\"node\":\"shop-1\"");
+        });
         assertThat(application.get("/corrosion/api/node").body())
                 .contains("\"views\":[\"config\",\"listeners\",\"services\"]");
 

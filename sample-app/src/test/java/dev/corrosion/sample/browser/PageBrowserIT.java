@@ -142,7 +142,7 @@ class PageBrowserIT {
         tab.click("#race");
 
         await().until(() -> tab.text("#shop-result").matches("stock-. counted .*, stock-. counted .*"));
-        assertThat(tab.text("#stock")).containsPattern("tea\\s+\\d+\\s+\\d+\\s+stock-");
+        await().untilAsserted(() -> assertThat(tab.text("#stock")).containsPattern("tea\\s+\\d+\\s+\\d+\\s+stock-"));
     }
 
     @Test

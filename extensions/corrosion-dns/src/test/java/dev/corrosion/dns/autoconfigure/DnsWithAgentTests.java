@@ -48,8 +48,9 @@ class DnsWithAgentTests {
             await().untilAsserted(() -> assertThat(
                             client.ask("A", "orders.service.consul").answers())
                     .containsExactly("orders.service.consul. A 10.0.0.7"));
-            assertThat(client.ask("A", "agent.node.consul").answers())
-                    .containsExactly("agent.node.consul. A 127.0.0.1");
+            await().untilAsserted(() -> assertThat(
+                            client.ask("A", "agent.node.consul").answers())
+                    .containsExactly("agent.node.consul. A 127.0.0.1"));
         }
     }
 }
