@@ -65,8 +65,9 @@ class SlowClientTests {
             client.send(message('Q', "LISTEN \"SELECT id, title FROM todo\""));
             assertThat(client.answers()).containsExactly("C LISTEN", "Z I");
             String title = "x".repeat(60_000);
+            // Different rows: a subscription that falls behind reports several changes of one row as one.
             for (int i = 0; i < 300; i++) {
-                node.corrosion.write(Statement.of("INSERT OR REPLACE INTO todo (id, title) VALUES (1, ?)", title + i));
+                node.corrosion.write(Statement.of("INSERT INTO todo (id, title) VALUES (?, ?)", i, title));
             }
 
             List<String> answers = client.answers();
