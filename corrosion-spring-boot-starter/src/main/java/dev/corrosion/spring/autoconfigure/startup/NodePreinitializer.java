@@ -6,6 +6,9 @@ import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.preinitialize.BackgroundPreinitializer;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.core.env.Environment;
 
 /**
@@ -26,7 +29,12 @@ final class NodePreinitializer implements BackgroundPreinitializer {
     public void preinitialize() {
         Environment environment = starting.get();
         if (environment != null) {
-            Corrosion.preload(EarlyOptions.forPreload(Binder.get(environment)));
+            // Binder.get shares one converter with the main thread, and its first use is not thread-safe.
+            Binder binder = new Binder(
+                    ConfigurationPropertySources.get(environment),
+                    new PropertySourcesPlaceholdersResolver(environment),
+                    new ApplicationConversionService());
+            Corrosion.preload(EarlyOptions.forPreload(binder));
         }
     }
 }

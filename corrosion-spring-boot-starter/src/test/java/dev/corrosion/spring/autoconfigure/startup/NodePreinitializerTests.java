@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.mock.env.MockEnvironment;
+import org.springframework.test.util.ReflectionTestUtils;
 
 class NodePreinitializerTests {
 
@@ -23,6 +24,18 @@ class NodePreinitializerTests {
     private void preinitialize() {
         new PreinitializerSwitch().postProcessEnvironment(environment, new SpringApplication());
         new NodePreinitializer().preinitialize();
+    }
+
+    /** The first use of that converter by two threads at once can leave it unable to read a path for good. */
+    @Test
+    void leavesTheSharedConverterOfSpringBootToTheMainThread() throws ClassNotFoundException {
+        Class<?> converter = Class.forName("org.springframework.boot.context.properties.bind.BindConverter");
+        NodePreinitializer.prepareFor(environment);
+        ReflectionTestUtils.setField(converter, "sharedInstance", null);
+
+        new NodePreinitializer().preinitialize();
+
+        assertThat(ReflectionTestUtils.getField(converter, "sharedInstance")).isNull();
     }
 
     @Test
