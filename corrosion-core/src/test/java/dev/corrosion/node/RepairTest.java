@@ -104,7 +104,7 @@ class RepairTest {
 
         Corrosion met = cluster.start("b");
         awaitSame(a, met);
-        assertThat(met.status().warnings()).isEmpty();
+        await().untilAsserted(() -> assertThat(met.status().warnings()).isEmpty());
     }
 
     private static void addPartOfFirstVersion(Path database, ActorId actor) throws SQLException {
