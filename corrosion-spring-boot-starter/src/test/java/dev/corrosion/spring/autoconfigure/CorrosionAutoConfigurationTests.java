@@ -2,6 +2,7 @@ package dev.corrosion.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
@@ -104,7 +105,10 @@ class CorrosionAutoConfigurationTests {
     void liveStreamsFollowTheLifecycleOfTheContext() {
         runner.run(context -> {
             CorrosionTemplate template = context.getBean(CorrosionTemplate.class);
+            Sinks.Many<?> first = context.getBean(StubCorrosion.class).results;
             StepVerifier.create(template.live(String.class, "SELECT 1"))
+                    // It subscribes on another thread, and would otherwise take the results of the second stream.
+                    .then(() -> await().until(() -> first.currentSubscriberCount() == 1))
                     .then(context::stop)
                     .verifyComplete();
             context.start();
