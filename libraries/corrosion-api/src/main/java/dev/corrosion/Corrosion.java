@@ -11,6 +11,8 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * A node of the cluster: a full copy of an SQLite database whose replicated tables converge with those of all other
@@ -187,6 +189,24 @@ public interface Corrosion extends AutoCloseable {
      */
     default Optional<String> unavailable() {
         return Optional.empty();
+    }
+
+    /** Returns whether this node has the data of its cluster. Does not block, except in the client of an agent. */
+    @Internal
+    default SyncState syncState() {
+        return SyncState.of(status().activity().sync());
+    }
+
+    /** Emits {@link #syncState} now and after every change. A slow subscriber receives the latest state only. */
+    @Internal
+    default Flux<SyncState> syncStates() {
+        // An agent does not push its state.
+        return Mono.fromSupplier(this::syncState)
+                .subscribeOn(Schedulers.boundedElastic())
+                .onErrorComplete(CorrosionException.class)
+                .repeatWhen(asked -> asked.delayElements(Duration.ofMillis(200)))
+                .distinctUntilChanged()
+                .onBackpressureLatest();
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.corrosion.internal;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Registry of running nodes, which takes the place of configured seed nodes. A node that has one contacts no other address, since
@@ -21,6 +22,26 @@ public interface SeedRegistry extends AutoCloseable {
      */
     default boolean listsHolders() {
         return false;
+    }
+
+    /** What is known about other holders of a named database. */
+    enum OtherHolders {
+        /** The global node is not current, or it lists another holder with data. */
+        POSSIBLE,
+        /** The global node is standalone, and lists none. */
+        NONE_KNOWN,
+        /** The global node is current in a cluster, and lists none. */
+        NONE
+    }
+
+    /** Does not block. After a change of this or of {@link #preparing}, call {@link dev.corrosion.Operations#rejoin}. */
+    default OtherHolders otherHolders() {
+        return OtherHolders.POSSIBLE;
+    }
+
+    /** Returns why a named database must refuse clients even if it has the data of the other holders. Does not block. */
+    default Optional<String> preparing() {
+        return Optional.empty();
     }
 
     /** Returns whether the named database is still being filled, so that no row may expire. Does not block. */

@@ -1,0 +1,54 @@
+package dev.corrosion;
+
+import java.util.Optional;
+
+/**
+ * Whether a node has the data of its cluster, and whether it is alone. Everything that waits for data or destroys some follows this
+ * state.
+ *
+ * @param synced see {@link NodeActivity.Sync#synced}
+ * @param copying see {@link NodeActivity.Sync#copying}
+ * @param reason why the node is not {@linkplain #isCurrent current}, as a sentence for an operator; otherwise empty
+ */
+@Internal
+public record SyncState(Phase phase, boolean synced, boolean copying, String reason) {
+    /** The states of a node. */
+    public enum Phase {
+        /** It waits for the data of its cluster, and refuses clients. */
+        JOINING,
+        /** It has the data of its named database, but refuses clients until tables have been moved there. */
+        PREPARING,
+        /** It has seed nodes and has never reached one. It answers, but only has its own writes. */
+        UNCONNECTED,
+        /** It answers with the data of an earlier run or of a backup, and has not caught up with a member since. */
+        STALE,
+        /** It has caught up since its start, but does not reach a majority of the members now. */
+        ISOLATED,
+        /** It has caught up since its start, and reaches a majority of the members. */
+        CURRENT,
+        /** It has evidence that no other node has its database. */
+        STANDALONE
+    }
+
+    /** Returns as much of the state as a status shows. That is no evidence for being alone. */
+    public static SyncState of(NodeActivity.Sync sync) {
+        Phase phase = sync.unavailable().isPresent() ? Phase.JOINING : sync.synced() ? Phase.CURRENT : Phase.STALE;
+        String reason = sync.unavailable().orElse(sync.synced() ? "" : "this node has not caught up with a member");
+        return new SyncState(phase, sync.synced(), sync.copying(), reason);
+    }
+
+    /** Returns whether the node may destroy data on its own: expire rows, collect tombstones, delete backups. */
+    public boolean isCurrent() {
+        return phase == Phase.CURRENT || phase == Phase.STANDALONE;
+    }
+
+    /** Returns whether there is no more data to wait for: the node has caught up since its start, or is the only one. */
+    public boolean hasCaughtUp() {
+        return isCurrent() || phase == Phase.ISOLATED;
+    }
+
+    /** See {@link Corrosion#unavailable}. */
+    public Optional<String> unavailable() {
+        return phase == Phase.JOINING || phase == Phase.PREPARING ? Optional.of(reason) : Optional.empty();
+    }
+}
