@@ -17,7 +17,7 @@ import java.util.List;
  */
 record UserTrigger(String sql, List<SqlToken> tokens, int event, int on) {
 
-    /** Function that returns true for a local write and false during a merge. The writer connection provides it. */
+    /** Function that is true for a local write, and false during a merge or an exact copy. The writer connection provides it. */
     static final String LOCAL = "__corrosion_recording()";
 
     private static final List<String> EVENTS = List.of("INSERT", "UPDATE", "DELETE");

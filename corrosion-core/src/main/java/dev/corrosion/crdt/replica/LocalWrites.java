@@ -39,6 +39,7 @@ final class LocalWrites {
     private @Nullable SQLiteConnection limits;
     private boolean active;
     private boolean merging;
+    private boolean skipsTriggers;
     private Timestamp ts = Timestamp.of(NO_TIMESTAMP);
     private long micros;
     private long lastTable = -1;
@@ -52,7 +53,7 @@ final class LocalWrites {
     void register(Connection connection) throws SQLException {
         limits = (SQLiteConnection) connection;
         int perStatement = Function.FLAG_DETERMINISTIC;
-        Function.create(connection, Triggers.RECORDING, function(f -> f.number(recording())), 0, 0);
+        Function.create(connection, Triggers.RECORDING, function(f -> f.number(skipsTriggers ? 0 : recording())), 0, 0);
         Function.create(connection, Triggers.RECORDING, function(f -> f.number(recording(f))), 3, 0);
         Function.create(connection, Triggers.VERSION, function(f -> f.number(version)), 0, perStatement);
         Function.create(connection, Triggers.NOW, function(f -> f.number(micros)), 0, perStatement);
@@ -72,6 +73,7 @@ final class LocalWrites {
         this.micros = 0;
         limit(MAX_ROW_BYTES);
         this.active = true;
+        this.skipsTriggers = false;
         this.ts = Timestamp.of(ts);
         this.version = version;
         this.seq = 0;
@@ -85,6 +87,11 @@ final class LocalWrites {
         }
         active = false;
         merging = false;
+        skipsTriggers = false;
+    }
+
+    void skipTriggers() {
+        skipsTriggers = true;
     }
 
     private void limit(int bytes) {

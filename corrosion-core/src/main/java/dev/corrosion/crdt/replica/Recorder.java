@@ -44,6 +44,11 @@ public final class Recorder {
         local.begin(now, versions.next());
     }
 
+    /** Keeps the triggers of the schema from firing until {@link #finish}. The writes are recorded all the same. */
+    public void skipTriggers() {
+        local.skipTriggers();
+    }
+
     /** Stops recording. The recorded changes become a version with the COMMIT. */
     public LocalTransaction finish() {
         local.end();

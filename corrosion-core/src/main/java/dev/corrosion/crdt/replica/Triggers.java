@@ -33,9 +33,12 @@ final class Triggers {
 
     /**
      * SQL function that returns whether the write must be recorded. Fails outside of a transaction of the node, and for
-     * invalid text ({@link WrittenText}); its arguments are the text, the table and the column.
+     * invalid text ({@link WrittenText}); its arguments are the text, the table and the column. Without arguments it is the
+     * condition of the user's triggers, which a transaction may skip.
      */
     static final String RECORDING = InternalTables.PREFIX + "recording";
+
+    private static final String RECORDING_WITHOUT_TEXT = RECORDING + "(NULL, 0, 0)";
 
     /** SQL function that returns the version of the running transaction. */
     static final String VERSION = InternalTables.PREFIX + "version";
@@ -80,14 +83,14 @@ final class Triggers {
         Map<String, String> all = new LinkedHashMap<>();
         List<String> texts = WrittenText.columns(table);
         triggers.add(all, "insert", "AFTER INSERT", recording(table, texts, WrittenText.ALL), triggers.onInsert());
-        triggers.add(all, "delete", "AFTER DELETE", RECORDING + "()", triggers.onDelete());
+        triggers.add(all, "delete", "AFTER DELETE", RECORDING_WITHOUT_TEXT, triggers.onDelete());
         boolean wide = table.columns().size() > MAX_UPDATE_TRIGGERS && !triggers.timed;
         if (wide) {
             triggers.add(
                     all,
                     "update_all",
                     "AFTER UPDATE OF " + Sql.names(table.columns()),
-                    RECORDING + "()",
+                    RECORDING_WITHOUT_TEXT,
                     triggers.onUpdate());
         } else {
             triggers.addColumns(all);

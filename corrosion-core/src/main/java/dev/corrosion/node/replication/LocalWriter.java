@@ -19,6 +19,7 @@ import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.sql.GeneratedIds;
+import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.SqlErrors;
@@ -168,6 +169,10 @@ public final class LocalWriter {
     private Executed execute(Connection connection, List<Statement> statements, int index, int mayReturn) {
         try {
             Statement statement = statements.get(index);
+            if (SkipTriggers.is(statement)) {
+                replica.recorder().skipTriggers();
+                return new Executed(0, List.of());
+            }
             String sql = ids.complete(connection, statement.sql());
             return Statements.execute(
                     replica.statements(), new Statement(sql, statement.parameters(), statement.named()), mayReturn);

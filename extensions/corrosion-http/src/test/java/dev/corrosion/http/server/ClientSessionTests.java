@@ -18,6 +18,7 @@ import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
+import dev.corrosion.sql.SkipTriggers;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -248,6 +249,29 @@ class ClientSessionTests {
                 assertThatThrownBy(() -> reader.query(Statement.of("SELECT * FROM secret")))
                         .hasMessageContaining("no access to table secret");
                 assertThatThrownBy(reader::status).hasMessageContaining("restricted to some tables");
+            }
+        }
+    }
+
+    @Test
+    void letsOnlyTokensWithAllRightsSkipTriggers(@TempDir Path other) {
+        Set<AccessToken.Scope> both = Set.of(AccessToken.Scope.READ, AccessToken.Scope.WRITE);
+        String secret = "bXkgdG9rZW4gZm9yIHRoZSBzZXNzaW9uIHRlc3Rz";
+        List<AccessToken> tokens = List.of(
+                new AccessToken("all", secret + "all", both, Set.of()),
+                new AccessToken("table", secret + "table", both, Set.of("todo")),
+                new AccessToken("writer", secret + "writer", Set.of(AccessToken.Scope.WRITE), Set.of()));
+        try (TestServer guarded = TestServer.start(other, new HttpApiOptions(tokens, true, HttpApiLimits.DEFAULT))) {
+            ClientOptions options = options(guarded.port());
+            for (String token : List.of("table", "writer")) {
+                try (CorrosionClient client = CorrosionClient.connect(options.withToken(secret + token))) {
+                    assertThatThrownBy(() -> client.write(SkipTriggers.STATEMENT, insert(1, "a")))
+                            .hasMessageContaining("read and write for all tables");
+                }
+            }
+            try (CorrosionClient client = CorrosionClient.connect(options.withToken(secret + "all"))) {
+                assertThat(client.write(SkipTriggers.STATEMENT, insert(1, "a")).rowsAffectedBy())
+                        .containsExactly(0L, 1L);
             }
         }
     }

@@ -2,6 +2,7 @@ package dev.corrosion.internal.access;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.util.List;
@@ -25,8 +26,16 @@ public final class WriteAccess {
         this.tokens = tokens;
     }
 
-    /** Throws a {@link RefusedException} unless the caller may write to the table of the statement. */
+    /**
+     * Throws a {@link RefusedException} unless the caller may write to the table of the statement. Triggers may guard or log the writes
+     * of clients, so only one that may operate the node can skip them.
+     */
     public static void require(Caller caller, Statement statement) {
+        if (SkipTriggers.is(statement)
+                && (caller.isLimited() || !caller.scopes().contains(Scope.READ))) {
+            throw RefusedException.forbidden(
+                    "writing without triggers needs a token with the scopes read and write for all tables");
+        }
         if (caller.isLimited()) {
             caller.requireTable(new WriteAccess(tokenize(statement)).target(caller));
         }
