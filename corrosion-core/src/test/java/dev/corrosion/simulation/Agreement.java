@@ -16,11 +16,18 @@ final class Agreement {
     private static final long INTERVAL_NANOS = 250_000_000;
 
     private final World world;
+    private final List<Machine> machines;
     private long nextCheck;
     private String obstacle = "not checked";
 
     Agreement(World world) {
+        this(world, world.machines);
+    }
+
+    /** @param machines those that are in use */
+    Agreement(World world, List<Machine> machines) {
         this.world = world;
+        this.machines = machines;
     }
 
     boolean isReached() {
@@ -38,7 +45,7 @@ final class Agreement {
 
     private String observe() {
         List<NodeRun> running = world.running();
-        if (running.size() < world.machines.size()) {
+        if (running.size() < machines.size()) {
             return "not all nodes run";
         }
         if (!world.history.isSettled()) {

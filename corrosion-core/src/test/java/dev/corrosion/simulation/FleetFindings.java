@@ -25,7 +25,10 @@ final class FleetFindings {
         CONFLICT_REPORTED,
         LATEST_WINS,
         NOT_EXPIRED_EARLY,
-        EXPIRED
+        EXPIRED,
+        RENEWAL_KEPT,
+        READY_WITH_ALL_ROWS,
+        NOTHING_INVENTED
     }
 
     private final World world;

@@ -25,6 +25,7 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
     private final World world;
     private final Machine machine;
     private final String schema;
+    private Duration skew;
     private final Clock clock;
     private final WorkerThread writer = new WorkerThread();
     private @Nullable SimulatedDatabase database;
@@ -46,7 +47,8 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
         this.world = world;
         this.machine = machine;
         this.schema = machine.schema;
-        this.clock = world.time.clock(machine.skew);
+        this.skew = machine.skew;
+        this.clock = world.time.clock(() -> skew);
     }
 
     void started(SimulatedNode node) {
@@ -69,6 +71,11 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
     /** Returns whether it was started with this schema. */
     boolean isOf(String wanted) {
         return schema.equals(wanted);
+    }
+
+    /** Sets the clock of the running process to that of its machine. */
+    void adjustClock() {
+        skew = machine.skew;
     }
 
     boolean isDead() {

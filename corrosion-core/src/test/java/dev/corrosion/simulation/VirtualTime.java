@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.PriorityQueue;
+import java.util.function.Supplier;
 
 /** Virtual time with its scheduled tasks, ordered by time and then by insertion. Tasks run only in {@link #step}. */
 public final class VirtualTime {
@@ -48,6 +49,10 @@ public final class VirtualTime {
 
     /** Returns the wall clock of a host. */
     Clock clock(Duration skew) {
+        return clock(() -> skew);
+    }
+
+    Clock clock(Supplier<Duration> skew) {
         return new Clock() {
             @Override
             public ZoneId getZone() {
@@ -61,7 +66,7 @@ public final class VirtualTime {
 
             @Override
             public Instant instant() {
-                return BEGINNING.plus(skew).plusNanos(now);
+                return BEGINNING.plus(skew.get()).plusNanos(now);
             }
         };
     }
