@@ -63,9 +63,12 @@ public record Feature(int number) {
     /** Adds the request for the time of a peer, by which nodes measure clock skew. */
     public static final Feature CLOCKS = new Feature(6);
 
+    /** Adds whether a node has a majority, and which absent members count for it. */
+    public static final Feature QUORUM = new Feature(7);
+
     /** Features that this version supports. */
     public static final Set<Feature> SUPPORTED =
-            Set.of(MEMBER_SOFTWARE, FORGETTING, KEPT_TABLES, WHOLE_ROWS, SYNC_PHASE, CLOCKS);
+            Set.of(MEMBER_SOFTWARE, FORGETTING, KEPT_TABLES, WHOLE_ROWS, SYNC_PHASE, CLOCKS, QUORUM);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

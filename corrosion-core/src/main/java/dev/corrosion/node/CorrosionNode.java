@@ -19,6 +19,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
+import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
@@ -196,7 +197,8 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
                 guard,
                 bandwidth,
                 policy,
-                new SyncProgress(context, membership, replication.applier(), state.start(context.self())),
+                new SyncProgress(
+                        context, membership, replication.applier(), state.start(context.self()), state.memory()),
                 readers);
         this.verifier = new Verifier(context, readers, membership, tombstones, subscriptions, guard);
         this.security = new NodeSecurity(context, membership::ban);
@@ -227,14 +229,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
                 security,
                 new Backups(context.database(), context.counters(), context.clock()),
                 clocks,
-                new RowExpiry(
-                        context,
-                        clocks,
-                        antiEntropy,
-                        tombstones::hasMajority,
-                        seeds::isFilling,
-                        replication.writer(),
-                        readers));
+                new RowExpiry(context, clocks, antiEntropy, replication.writer(), readers));
         this.operations = new NodeOperations(
                 parts,
                 new TableStatistics(context, tombstones::horizon, readers),
@@ -246,9 +241,9 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
         replication.start(antiEntropy);
         parts.tombstones().start(new TombstoneListener());
         context.transport().start(new PeerMessageRouter(parts));
-        antiEntropy.start();
         security.start();
         membership.start(remembered);
+        antiEntropy.start();
         verifier.start();
         followTableOptions();
         log.debug(
@@ -269,6 +264,11 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
         @Override
         public CompletableFuture<Boolean> behind(ActorId peer) {
             return antiEntropy.replaceDatabase(peer);
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return syncState().isCurrent();
         }
 
         @Override
@@ -392,7 +392,17 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
 
     @Override
     public Optional<String> unavailable() {
-        return antiEntropy.progress().unavailable();
+        return syncState().unavailable();
+    }
+
+    @Override
+    public SyncState syncState() {
+        return antiEntropy.progress().state();
+    }
+
+    @Override
+    public Flux<SyncState> syncStates() {
+        return antiEntropy.progress().states();
     }
 
     @Override

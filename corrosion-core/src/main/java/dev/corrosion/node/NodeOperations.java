@@ -73,6 +73,7 @@ final class NodeOperations implements Operations {
 
     @Override
     public Started rejoin() {
+        parts.antiEntropy().progress().refresh();
         if (seeds.isEmpty()) {
             return new Started(false, "no seed nodes are configured: set corrosion.cluster.bootstrap");
         }

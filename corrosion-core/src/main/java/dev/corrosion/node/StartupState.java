@@ -6,13 +6,14 @@ import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
-import dev.corrosion.node.antientropy.JoiningMark;
+import dev.corrosion.node.antientropy.SyncMarks;
 import dev.corrosion.node.members.MemberStore;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.sync.InitialSync;
+import dev.corrosion.sync.SyncStateMachine;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
@@ -22,7 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** State read from the database when the node opens it. */
-record StartupState(Ledger ledger, List<MemberRecord> members, TombstoneCollector.State tombstones, boolean joining) {
+record StartupState(
+        Ledger ledger,
+        List<MemberRecord> members,
+        TombstoneCollector.State tombstones,
+        boolean joining,
+        SyncStateMachine.Memory memory) {
 
     private static final Logger log = LoggerFactory.getLogger(StartupState.class);
 
@@ -46,9 +52,9 @@ record StartupState(Ledger ledger, List<MemberRecord> members, TombstoneCollecto
                 clock.instant());
         long version = replica.recorder().finish().version();
         if (options.cluster().bootstrap().isEmpty()) {
-            JoiningMark.clear(connection);
+            SyncMarks.clearJoining(connection);
         } else {
-            JoiningMark.setIfNew(connection);
+            SyncMarks.setJoiningIfNew(connection);
         }
         if (named || !options.cluster().bootstrap().isEmpty()) {
             InsertStatement.markClustered(connection);
@@ -69,11 +75,16 @@ record StartupState(Ledger ledger, List<MemberRecord> members, TombstoneCollecto
         }
         Ledger ledger = Ledger.load(
                 connection, replica.own().id(), Math.max(version, replica.own().version()));
+        List<MemberRecord> members = MemberStore.load(connection);
+        List<MemberRecord> others = members.stream()
+                .filter(member -> !member.id().equals(replica.own().id()))
+                .toList();
         return new StartupState(
                 ledger,
-                MemberStore.load(connection),
+                members,
                 TombstoneCollector.State.load(connection, replica, ledger, clock),
-                JoiningMark.isSet(connection));
+                SyncMarks.isJoining(connection),
+                SyncMarks.load(connection, others, replica.own().isCopy()));
     }
 
     /** Returns what the database has had of a cluster. */

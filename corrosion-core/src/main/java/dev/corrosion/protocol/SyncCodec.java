@@ -30,6 +30,7 @@ final class SyncCodec {
             out.type(MessageType.SYNC_EQUAL);
             writeConsistent(out, equal.consistent());
             writePhase(out, equal.phase());
+            writeQuorum(out, equal.quorum());
         } else if (message instanceof RowsIncomplete question) {
             RowsCodec.write(out, question);
         } else if (message instanceof RowsConfirmed answer) {
@@ -59,6 +60,7 @@ final class SyncCodec {
             }
             writeConsistent(out, holds.consistent());
             writePhase(out, holds.phase());
+            writeQuorum(out, holds.quorum());
         } else if (message instanceof SyncFetch fetch) {
             out.type(MessageType.SYNC_FETCH);
             out.varint(fetch.wanted().size());
@@ -96,14 +98,15 @@ final class SyncCodec {
     static SyncMessage read(MessageType type, ByteReader in) {
         return switch (type) {
             case SYNC_DIGEST -> new SyncDigest(readFingerprint(in), readFingerprint(in));
-            case SYNC_EQUAL -> new SyncEqual(readConsistent(in), readPhase(in));
+            case SYNC_EQUAL -> new SyncEqual(readConsistent(in), readPhase(in), readQuorum(in));
             case ROWS_INCOMPLETE -> RowsCodec.readQuestion(in);
             case ROWS_CONFIRMED -> RowsCodec.readAnswer(in);
             case SYNC_BUCKETS -> new SyncBuckets(readSums(in), readFingerprint(in));
             case SYNC_REQUEST -> readRequest(in);
             case HORIZON_MISMATCH -> new HorizonMismatch(readHorizon(in), in.bool());
             case SYNC_HOLDS ->
-                new SyncHolds(readHolds(in), in.number(), readEpoch(in), readConsistent(in), readPhase(in));
+                new SyncHolds(
+                        readHolds(in), in.number(), readEpoch(in), readConsistent(in), readPhase(in), readQuorum(in));
             case SYNC_FETCH -> new SyncFetch(readWanted(in), readFingerprint(in));
             case SNAPSHOT_REQUEST -> new SnapshotRequest(in.text(), in.number());
             case SNAPSHOT_PENDING -> new SnapshotPending();
@@ -136,6 +139,29 @@ final class SyncCodec {
             return SyncPhase.COMPLETE;
         }
         return field.bool() ? SyncPhase.COPYING : SyncPhase.SEARCHING;
+    }
+
+    private static void writeQuorum(ByteWriter out, QuorumView quorum) {
+        if (!quorum.equals(QuorumView.COMPLETE)) {
+            out.field(Feature.QUORUM, field -> {
+                field.bool(quorum.current());
+                field.varint(quorum.absent().size());
+                quorum.absent().forEach(field::actor);
+            });
+        }
+    }
+
+    private static QuorumView readQuorum(ByteReader in) {
+        ByteReader field = in.field(Feature.QUORUM);
+        if (field == null) {
+            return QuorumView.COMPLETE;
+        }
+        boolean current = field.bool();
+        List<ActorId> absent = new ArrayList<>();
+        for (int i = field.count(ActorId.BYTES); i > 0; i--) {
+            absent.add(field.actor());
+        }
+        return new QuorumView(current, absent);
     }
 
     private static void writeRequest(ByteWriter out, SyncRequest request) {

@@ -5,10 +5,11 @@ package dev.corrosion.protocol;
  *
  * @param consistent see {@link SyncHolds}
  * @param phase see {@link SyncHolds}
+ * @param quorum see {@link SyncHolds}
  */
-public record SyncEqual(boolean consistent, SyncPhase phase) implements SyncMessage {
+public record SyncEqual(boolean consistent, SyncPhase phase, QuorumView quorum) implements SyncMessage {
 
     public SyncEqual() {
-        this(true, SyncPhase.COMPLETE);
+        this(true, SyncPhase.COMPLETE, QuorumView.COMPLETE);
     }
 }

@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param consistent false if the sender has applied versions without others that they depend on, so that rows in
  *     them may lack values
  * @param phase whether the sender has received the data of the cluster itself
+ * @param quorum whether the sender has a majority
  */
 public record SyncHolds(
         Map<ActorId, ActorVersions> holds,
         long databaseBytes,
         @Nullable Epoch epoch,
         boolean consistent,
-        SyncPhase phase)
+        SyncPhase phase,
+        QuorumView quorum)
         implements SyncMessage {
 
     public SyncHolds {
@@ -32,7 +34,7 @@ public record SyncHolds(
 
     /** Creates the answer of a complete and consistent node. */
     public SyncHolds(Map<ActorId, ActorVersions> holds, long databaseBytes, @Nullable Epoch epoch) {
-        this(holds, databaseBytes, epoch, true, SyncPhase.COMPLETE);
+        this(holds, databaseBytes, epoch, true, SyncPhase.COMPLETE, QuorumView.COMPLETE);
     }
 
     /** Creates an answer without an epoch. */

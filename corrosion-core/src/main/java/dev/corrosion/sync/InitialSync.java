@@ -113,10 +113,7 @@ public final class InitialSync {
             since = now;
         }
         boolean comparedAll = goals.size() == facts.members().size();
-        boolean hasCluster = metSource
-                || !comparedAll
-                || facts.refused()
-                || goals.values().stream().anyMatch(goal -> goal.phase() == SyncPhase.COPYING);
+        boolean hasCluster = metSource || !comparedAll || facts.refused() || isPeerCopying();
         // A new node that a seed node refuses is not the first one, however long it waits.
         boolean expired = !copying
                 && !(start == Start.JOINING && facts.refused() && goals.isEmpty())
@@ -166,6 +163,16 @@ public final class InitialSync {
             return SyncPhase.COPYING;
         }
         return start == Start.ALONE || !waiting ? SyncPhase.COMPLETE : SyncPhase.SEARCHING;
+    }
+
+    /** Returns whether a member is in the middle of its first copy, which shows that a cluster exists. */
+    boolean isPeerCopying() {
+        return goals.values().stream().anyMatch(goal -> goal.phase() == SyncPhase.COPYING);
+    }
+
+    /** Returns whether the database has ever had contact with a member that has data. */
+    boolean hasMetCluster() {
+        return start == Start.MEMBER || metSource;
     }
 
     /** Returns whether the node is receiving data that it needs to be synced. */

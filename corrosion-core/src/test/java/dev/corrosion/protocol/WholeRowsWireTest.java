@@ -30,8 +30,14 @@ class WholeRowsWireTest {
     void reachNodesWithTheFeature() {
         for (Message message : List.of(
                 changes(true),
-                new SyncEqual(false, SyncPhase.COPYING),
-                new SyncHolds(Map.of(), 7, null, false, SyncPhase.SEARCHING),
+                new SyncEqual(false, SyncPhase.COPYING, QuorumView.UNKNOWN),
+                new SyncHolds(
+                        Map.of(),
+                        7,
+                        null,
+                        false,
+                        SyncPhase.SEARCHING,
+                        new QuorumView(true, List.of(new ActorId(new UUID(1, 2))))),
                 new RowsIncomplete(List.of(ROW, ROW)),
                 new RowsConfirmed(List.of(true, false)))) {
             assertThat(Wire.decode(Wire.encode(message, Software.current()))).isEqualTo(message);
@@ -41,7 +47,7 @@ class WholeRowsWireTest {
     @Test
     void addNoBytesForEarlierReleasesOrInTheUsualCase() {
         assertThat(Wire.encode(changes(true))).isEqualTo(Wire.encode(changes(false), Software.current()));
-        assertThat(Wire.encode(new SyncEqual(false, SyncPhase.COPYING)))
+        assertThat(Wire.encode(new SyncEqual(false, SyncPhase.COPYING, QuorumView.UNKNOWN)))
                 .isEqualTo(Wire.encode(new SyncEqual(), Software.current()));
     }
 

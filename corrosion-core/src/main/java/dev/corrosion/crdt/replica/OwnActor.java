@@ -30,6 +30,7 @@ public final class OwnActor {
     private final Versions versions;
     private final Supplier<ActorId> newActor;
     private volatile @Nullable Identity identity;
+    private boolean copy;
 
     OwnActor(WriterConnection writer, Versions versions, Supplier<ActorId> newActor) {
         this.writer = writer;
@@ -43,6 +44,7 @@ public final class OwnActor {
         ActorId before = Identity.current(connection);
         if (file != null && before != null) {
             String copied = Versions.copied(file, before, Identity.lastVersion(connection));
+            copy = copied != null;
             if (copied != null && keepIdentity) {
                 log.warn("Database {} was copied or restored: {}. It keeps its identity, as configured", file, copied);
             } else if (copied != null) {
@@ -126,6 +128,11 @@ public final class OwnActor {
      */
     public Optional<PreviousIdentity> previous() {
         return Optional.ofNullable(identity().previous());
+    }
+
+    /** Returns whether the database was copied or restored since its last run, even if it keeps its identity. */
+    public boolean isCopy() {
+        return copy || previous().isPresent();
     }
 
     /** Called in the transaction that has recorded {@link #previous}, so that later starts do not report it again. */

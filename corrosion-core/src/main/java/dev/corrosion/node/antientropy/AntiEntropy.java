@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares ledgers with peers and exchanges the missing versions, or a snapshot of the whole database where that is less
@@ -71,7 +72,7 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
                 snapshots,
                 replication.applier()::peerHolds,
                 holdBack,
-                progress::phase);
+                progress);
         this.tables = new TableExchange(context, members, guard, subscriptions, replication.priority());
         SnapshotRecovery recovery =
                 new SnapshotRecovery(context, tombstones, replication, subscriptions, server, tables);
@@ -95,7 +96,18 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
                 guard,
                 tables,
                 () -> DatabaseSize.measure(context.database(), readers));
-        members.addListener(client::memberChanged);
+        members.addListener(new MemberView.Listener() {
+            @Override
+            public void memberChanged(@Nullable MemberRecord before, MemberRecord after) {
+                client.memberChanged(before, after);
+                progress.memberChanged(after);
+            }
+
+            @Override
+            public void heard(ActorId member) {
+                progress.heard(member);
+            }
+        });
     }
 
     public void start() {
@@ -159,6 +171,7 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
 
     /** Ends running answers and the thread for snapshots. */
     public void stop() {
+        progress.close();
         server.close();
         snapshotThread.shutdownNow();
     }

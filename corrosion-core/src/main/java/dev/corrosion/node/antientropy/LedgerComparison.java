@@ -10,6 +10,7 @@ import dev.corrosion.node.tombstones.HorizonFingerprint;
 import dev.corrosion.protocol.HorizonMismatch;
 import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.ProtocolException;
+import dev.corrosion.protocol.QuorumView;
 import dev.corrosion.protocol.SyncBuckets;
 import dev.corrosion.protocol.SyncDigest;
 import dev.corrosion.protocol.SyncEqual;
@@ -46,13 +47,15 @@ final class LedgerComparison {
      * @param epoch its epoch of tombstone collection, if this node is new
      * @param consistent whether it has everything that its versions depend on
      * @param phase whether it has received the data of the cluster itself
+     * @param quorum whether it has a majority
      */
     record Found(
             Map<ActorId, ActorVersions> holds,
             long databaseBytes,
             @Nullable Epoch epoch,
             boolean consistent,
-            SyncPhase phase) {}
+            SyncPhase phase,
+            QuorumView quorum) {}
 
     /** The tombstone horizons differ and must be aligned before anything else can be compared. */
     static final class OtherHorizon extends RuntimeException {
@@ -102,11 +105,17 @@ final class LedgerComparison {
 
     private CompletableFuture<Found> answered(Message answer) {
         if (answer instanceof SyncEqual equal) {
-            return CompletableFuture.completedFuture(new Found(Map.of(), 0, null, equal.consistent(), equal.phase()));
+            return CompletableFuture.completedFuture(
+                    new Found(Map.of(), 0, null, equal.consistent(), equal.phase(), equal.quorum()));
         }
         if (answer instanceof SyncHolds found) {
-            return CompletableFuture.completedFuture(
-                    new Found(found.holds(), found.databaseBytes(), found.epoch(), found.consistent(), found.phase()));
+            return CompletableFuture.completedFuture(new Found(
+                    found.holds(),
+                    found.databaseBytes(),
+                    found.epoch(),
+                    found.consistent(),
+                    found.phase(),
+                    found.quorum()));
         }
         if (answer instanceof HorizonMismatch collected) {
             return CompletableFuture.failedFuture(new OtherHorizon(collected));

@@ -27,6 +27,7 @@ import dev.corrosion.protocol.EmptyVersions;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.ProtocolException;
+import dev.corrosion.protocol.QuorumView;
 import dev.corrosion.protocol.SyncFetch;
 import dev.corrosion.protocol.VersionHead;
 import dev.corrosion.protocol.VersionPart;
@@ -266,7 +267,8 @@ public final class SyncClient {
             queue.submit(shown(compare.task(), compare.peer(), found));
         }
         rows.ask(compare.address());
-        progress.compared(compare.peer(), found.phase(), lacking);
+        boolean tellsQuorum = transport.understands(compare.address(), Feature.QUORUM);
+        progress.compared(compare.peer(), found.phase(), tellsQuorum ? found.quorum() : QuorumView.UNKNOWN, lacking);
         if (found.epoch() != null) {
             tombstones.offered(found.epoch());
         }

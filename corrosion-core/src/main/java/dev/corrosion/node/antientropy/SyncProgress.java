@@ -1,30 +1,45 @@
 package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
+import dev.corrosion.SyncState;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.Applier;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.QuorumView;
 import dev.corrosion.protocol.SyncPhase;
 import dev.corrosion.sync.InitialSync;
+import dev.corrosion.sync.SyncStateMachine;
+import dev.corrosion.sync.SyncStateMachine.Memory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Sinks;
 
-/** Runs {@link InitialSync} on the event loop, and reports the progress of anti-entropy to any thread. */
+/** Runs the {@link SyncStateMachine} on the event loop, and publishes the state of the node to any thread. */
 public final class SyncProgress {
 
     private static final Logger log = LoggerFactory.getLogger(SyncProgress.class);
 
     private static final Duration TICK = Duration.ofMillis(100);
+
+    /** Interval of decisions while the node is not receiving or looking for data. */
+    private static final Duration SLOW_TICK = Duration.ofSeconds(1);
 
     /** Ticks between comparisons while nothing is being received: a peer may have got the data meanwhile. */
     private static final int COMPARE_TICKS = 5;
@@ -34,85 +49,162 @@ public final class SyncProgress {
     private final NodeContext context;
     private final MemberView members;
     private final Applier applier;
-    private final InitialSync sync;
+    private final SyncStateMachine machine;
+    private final Sinks.Many<SyncState> states = Sinks.many().replay().latest();
     private final AtomicLong completed = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
     private volatile @Nullable Instant last;
-    private volatile State state;
+    private volatile SyncState state;
+    private volatile SyncPhase phase;
+    private volatile boolean closed;
+    private volatile QuorumView view = QuorumView.UNKNOWN;
 
     /** This and the following fields are confined to the event loop. */
     private @Nullable SyncClient client;
 
+    private Memory stored;
+    private boolean storing;
     private boolean marked;
     private boolean clearing;
     private boolean ticking;
     private int ticks;
 
-    private record State(SyncPhase phase, boolean synced, boolean copying, Optional<String> unavailable) {}
-
-    public SyncProgress(NodeContext context, MemberView members, Applier applier, InitialSync.Start start) {
+    public SyncProgress(
+            NodeContext context, MemberView members, Applier applier, InitialSync.Start start, Memory memory) {
         this.context = context;
         this.members = members;
         this.applier = applier;
         this.marked = start == InitialSync.Start.JOINING;
-        boolean hasSeeds = !context.options().cluster().bootstrap().isEmpty();
-        this.sync = new InitialSync(
+        this.stored = memory;
+        this.machine = new SyncStateMachine(
                 start,
-                hasSeeds ? context.options().waitForSync() : null,
+                timeout(memory),
+                context.options().membership().retention(),
+                memory,
+                facts(Set.of(), Optional.empty()),
                 context.loop().now());
-        this.state = decided(Optional.empty(), false);
+        this.phase = machine.phase();
+        this.state = machine.state();
+        states.tryEmitNext(state).orThrow();
     }
 
-    /** Begins to follow a client. On the event loop. */
+    /** A node without seed nodes has nobody to wait for, except the members of its last run. */
+    private @Nullable Duration timeout(Memory memory) {
+        Duration wanted = context.options().waitForSync();
+        if (wanted == null || !context.options().cluster().bootstrap().isEmpty()) {
+            return wanted;
+        }
+        return memory.absent().isEmpty() || members.others() != SyncStateMachine.Others.UNKNOWN
+                ? null
+                : Collections.min(List.of(wanted, InitialSync.SEARCH_TIMEOUT));
+    }
+
+    /** Begins to follow a client, after membership has started. On the event loop. */
     void start(SyncClient followed) {
         client = followed;
-        update();
+        Set<ActorId> known = ids(member -> true);
+        machine.dismiss(member -> !known.contains(member)); // it is revoked
+        slowTick();
+    }
+
+    private Set<ActorId> ids(Predicate<MemberRecord> wanted) {
+        return members.members().stream().filter(wanted).map(MemberRecord::id).collect(Collectors.toSet());
+    }
+
+    /** On the event loop. */
+    void memberChanged(MemberRecord member) {
+        if (!member.id().equals(context.self())) {
+            machine.memberChanged(member.id(), member.state());
+            update();
+        }
+    }
+
+    /** Records a message of a member. On the event loop. */
+    void heard(ActorId member) {
+        if (machine.heard(member)) {
+            update();
+        }
     }
 
     /** Records a comparison, with the versions that the peer has and this node lacks. On the event loop. */
-    void compared(ActorId peer, SyncPhase phase, Map<ActorId, RangeSet> lacking) {
+    void compared(ActorId peer, SyncPhase reached, QuorumView theirs, Map<ActorId, RangeSet> lacking) {
         last = context.clock().instant();
-        if (!sync.isSynced()) {
-            sync.compared(peer, phase, lacking);
-            update();
-        }
+        Set<ActorId> left = theirs.absent().isEmpty() ? Set.of() : ids(member -> member.state() == Member.State.LEFT);
+        machine.told(new QuorumView(
+                theirs.current(),
+                theirs.absent().stream()
+                        .filter(member -> !member.equals(context.self()) && !left.contains(member))
+                        .toList()));
+        machine.compared(peer, reached, lacking);
+        update();
         completed.incrementAndGet();
     }
 
     /** Stops waiting for versions that the write rules have refused. On the event loop. */
     void forbidden(ActorId author, RangeSet versions) {
-        sync.received(actor -> actor.equals(author) ? versions : RangeSet.EMPTY);
+        machine.received(actor -> actor.equals(author) ? versions : RangeSet.EMPTY);
     }
 
     void failed() {
         failed.incrementAndGet();
     }
 
+    /** Decides anew, because the seed nodes may have changed. Any thread. */
+    public void refresh() {
+        context.loop().execute(this::update);
+    }
+
     /** Decides anew, and goes on doing so for as long as time may change the result. On the event loop. */
     void update() {
-        if (client == null || state.synced() || clearing) {
+        if (client == null || closed) {
             return;
         }
-        Optional<String> snapshot = client.snapshotProgress();
-        sync.received(actor -> context.ledger().of(actor).applied().plus(applier.rejected(actor)));
-        sync.update(
+        machine.received(actor -> context.ledger().of(actor).applied().plus(applier.rejected(actor)));
+        machine.update(
+                facts(client.present(), client.snapshotProgress()),
+                context.loop().now());
+        view = machine.view(() -> ids(member -> true));
+        store();
+        if (marked && machine.hasFirstCopy()) {
+            clearMark();
+        }
+        if (!clearing) {
+            publish(machine.state());
+        }
+        if (!ticking && machine.isChanging()) {
+            ticking = true;
+            context.loop().schedule(TICK, this::tick);
+        }
+    }
+
+    private SyncStateMachine.Facts facts(Set<ActorId> present, Optional<String> snapshot) {
+        return new SyncStateMachine.Facts(
                 new InitialSync.Facts(
-                        client.present(),
-                        members.hasAllSeeds(),
+                        present,
+                        marked && members.hasAllSeeds(),
                         members.isRefused(),
                         snapshot.isPresent(),
                         applier.holdBack().expectsRows()),
-                context.loop().now());
-        if (marked && sync.isAvailable() && sync.phase() != SyncPhase.COPYING) {
-            clearMark();
-            return;
-        }
-        publish(decided(snapshot, members.isRefused()));
-        if (!ticking
-                && !sync.isSynced()
-                && (!sync.isAvailable() || !client.present().isEmpty())) {
-            ticking = true;
-            context.loop().schedule(TICK, this::tick);
+                members.others(),
+                context.options().cluster().bootstrap(),
+                snapshot,
+                members.preparing());
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the next decision tries again
+    private void store() {
+        Memory memory = machine.memory();
+        if (!storing && !memory.equals(stored)) {
+            storing = true;
+            context.database()
+                    .writeInternal(connection -> SyncMarks.store(connection, memory))
+                    .whenComplete((done, failure) -> context.loop().execute(() -> {
+                        storing = false;
+                        if (failure == null) {
+                            stored = memory;
+                            store();
+                        }
+                    }));
         }
     }
 
@@ -121,11 +213,16 @@ public final class SyncProgress {
     private void clearMark() {
         marked = false;
         clearing = true;
-        context.database().writeInternal(JoiningMark::clear).whenComplete((cleared, failure) -> context.loop()
+        context.database().writeInternal(SyncMarks::clearJoining).whenComplete((cleared, failure) -> context.loop()
                 .execute(() -> {
                     clearing = false;
                     update();
                 }));
+    }
+
+    private void slowTick() {
+        update();
+        context.loop().schedule(SLOW_TICK, this::slowTick);
     }
 
     private void tick() {
@@ -134,8 +231,7 @@ public final class SyncProgress {
         update();
         SyncClient asking = Objects.requireNonNull(client);
         if (ticks % COMPARE_TICKS == 0
-                && !sync.isAvailable()
-                && !sync.isCopying()
+                && machine.needsComparison()
                 && !asking.present().isEmpty()) {
             List<ActorId> peers = asking.present().stream().sorted().toList();
             asking.lacking(peers.get(ticks / COMPARE_TICKS % peers.size()));
@@ -145,50 +241,50 @@ public final class SyncProgress {
         }
     }
 
-    private void publish(State next) {
-        if (state.unavailable().isPresent() && next.unavailable().isEmpty() && !next.synced()) {
+    private void publish(SyncState next) {
+        phase = machine.phase();
+        if (next.equals(state)) {
+            return;
+        }
+        if (state.phase() == SyncState.Phase.JOINING && next.phase() != SyncState.Phase.JOINING && !next.synced()) {
             log.warn(
                     "No member has supplied the data of the cluster in time (seed nodes {}). This node now answers with the"
                             + " data that it has, which is right if it is the first node",
                     context.options().cluster().bootstrap());
         }
         state = next;
+        synchronized (states) {
+            states.emitNext(next, Sinks.EmitFailureHandler.FAIL_FAST);
+        }
     }
 
-    private State decided(Optional<String> snapshot, boolean refused) {
-        return new State(
-                sync.phase(),
-                sync.isSynced(),
-                sync.isCopying(),
-                sync.isAvailable()
-                        ? Optional.empty()
-                        : Optional.of("this node is not synced yet: " + snapshot.orElseGet(() -> activity(refused))));
-    }
-
-    private String activity(boolean refused) {
-        if (sync.isCopying()) {
-            return "it is fetching transactions, " + sync.missing() + " are left";
+    /** Completes {@link #states}. Any thread. */
+    void close() {
+        closed = true;
+        synchronized (states) {
+            states.emitComplete(Sinks.EmitFailureHandler.FAIL_FAST);
         }
-        if (sync.phase() == SyncPhase.COPYING) {
-            return "it is waiting for a member to complete its copy. If all members with data are lost for good, restart it";
-        }
-        return refused
-                ? "a seed node refuses it. Compare their corrosion.cluster.id and corrosion.security.*"
-                : "it is looking for a member with data at the seed nodes "
-                        + context.options().cluster().bootstrap();
     }
 
     SyncPhase phase() {
-        return state.phase();
+        return phase;
     }
 
-    /** See {@link dev.corrosion.Corrosion#unavailable}. */
-    public Optional<String> unavailable() {
-        return state.unavailable();
+    QuorumView view() {
+        return view;
+    }
+
+    public SyncState state() {
+        return state;
+    }
+
+    /** See {@link dev.corrosion.Corrosion#syncStates}. */
+    public Flux<SyncState> states() {
+        return states.asFlux().onBackpressureLatest().publishOn(context.host().subscribers(), 1);
     }
 
     public NodeActivity.Sync status() {
-        State now = state;
+        SyncState now = state;
         return new NodeActivity.Sync(
                 completed.get(),
                 failed.get(),

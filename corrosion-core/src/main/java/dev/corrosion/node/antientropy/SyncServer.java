@@ -18,6 +18,7 @@ import dev.corrosion.node.snapshot.SnapshotSource;
 import dev.corrosion.node.tombstones.HorizonFingerprint;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.protocol.ProtocolException;
+import dev.corrosion.protocol.QuorumView;
 import dev.corrosion.protocol.RowsIncomplete;
 import dev.corrosion.protocol.SnapshotRequest;
 import dev.corrosion.protocol.SyncDigest;
@@ -84,7 +85,7 @@ public final class SyncServer implements AutoCloseable {
     private final SnapshotFiles snapshots;
     private final NodeCounters counters;
     private final HoldBackStatus holdBack;
-    private final Supplier<SyncPhase> phase;
+    private final SyncProgress progress;
     private final PeerQuota fetches;
     private final PeerQuota questions;
     private final AtomicLong contents = new AtomicLong();
@@ -109,8 +110,8 @@ public final class SyncServer implements AutoCloseable {
             SnapshotFiles snapshots,
             Consumer<Map<ActorId, ActorVersions>> peerHolds,
             HoldBackStatus holdBack,
-            Supplier<SyncPhase> phase) {
-        this.phase = phase;
+            SyncProgress progress) {
+        this.progress = progress;
         this.holdBack = holdBack;
         this.context = context;
         this.loop = context.loop();
@@ -158,14 +159,15 @@ public final class SyncServer implements AutoCloseable {
 
     /** Adds the phase of this node before its ledger was read, and whether it was consistent before and after. */
     private SyncMessage withState(Supplier<SyncMessage> comparison) {
-        SyncPhase reached = phase.get();
+        SyncPhase reached = progress.phase();
+        QuorumView quorum = progress.view();
         boolean before = holdBack.isConsistent();
         SyncMessage answer = comparison.get();
         boolean consistent = before && holdBack.isConsistent();
         if (answer instanceof SyncHolds holds) {
-            return new SyncHolds(holds.holds(), holds.databaseBytes(), holds.epoch(), consistent, reached);
+            return new SyncHolds(holds.holds(), holds.databaseBytes(), holds.epoch(), consistent, reached, quorum);
         }
-        return answer instanceof SyncEqual ? new SyncEqual(consistent, reached) : answer;
+        return answer instanceof SyncEqual ? new SyncEqual(consistent, reached, quorum) : answer;
     }
 
     /** Adds the epoch for a node that has nothing of others yet. */

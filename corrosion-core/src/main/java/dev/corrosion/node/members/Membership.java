@@ -20,6 +20,7 @@ import dev.corrosion.protocol.ProtocolException;
 import dev.corrosion.protocol.PushPull;
 import dev.corrosion.protocol.SwimPacket;
 import dev.corrosion.protocol.Wire;
+import dev.corrosion.sync.SyncStateMachine;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.ExchangeResponder;
 import dev.corrosion.transport.Peer;
@@ -267,8 +268,13 @@ public final class Membership implements MemberView {
     }
 
     @Override
-    public boolean hasOtherSeeds() {
-        return connectivity.hasOtherSeeds();
+    public SyncStateMachine.Others others() {
+        return seeds.others(connectivity.hasOtherSeeds());
+    }
+
+    @Override
+    public Optional<String> preparing() {
+        return seeds.preparing();
     }
 
     /** Emits the members now and on every change. */
@@ -305,6 +311,7 @@ public final class Membership implements MemberView {
         process(event, from, null);
         updateSoftware(from, message);
         flush();
+        listeners.forEach(listener -> listener.heard(from.actorId()));
     }
 
     private void process(SwimEvent event, @Nullable Peer from, @Nullable ExchangeResponder asker) {

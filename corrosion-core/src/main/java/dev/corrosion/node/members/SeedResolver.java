@@ -6,6 +6,7 @@ import dev.corrosion.Member;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.sync.SyncStateMachine.Others;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -166,9 +168,22 @@ public final class SeedResolver implements AutoCloseable {
         return registry != null && registry.listsHolders();
     }
 
-    /** See {@link SeedRegistry#isFilling}. */
-    public boolean isFilling() {
-        return registry != null && registry.isFilling();
+    /** @param hasOtherSeeds whether there are seed nodes that are not known to be this node */
+    Others others(boolean hasOtherSeeds) {
+        if (registry == null) {
+            return hasOtherSeeds ? Others.SEEDS : Others.UNKNOWN;
+        } else if (!registry.listsHolders()) {
+            return Others.NONE; // the running ones are members, see update()
+        }
+        return switch (registry.otherHolders()) {
+            case POSSIBLE -> Others.HOLDERS;
+            case NONE_KNOWN -> Others.UNKNOWN;
+            case NONE -> Others.NONE;
+        };
+    }
+
+    Optional<String> preparing() {
+        return registry == null ? Optional.empty() : registry.preparing();
     }
 
     /** Returns the warnings of the registry. */

@@ -3,6 +3,7 @@ package dev.corrosion.node.runtime;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.sync.SyncStateMachine;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,9 @@ public interface MemberView {
          * @param before null if the member is new
          */
         void memberChanged(@Nullable MemberRecord before, MemberRecord after);
+
+        /** A member has sent a message of membership. */
+        default void heard(ActorId member) {}
     }
 
     /** Returns all members except this node, including those that are down or have left. */
@@ -29,8 +33,11 @@ public interface MemberView {
     /** Returns the region of this node, or an empty string if it is unknown. */
     String region();
 
-    /** Returns whether seed nodes are configured that are not known to be this node itself. */
-    boolean hasOtherSeeds();
+    /** Returns what the seed nodes say about other nodes. */
+    SyncStateMachine.Others others();
+
+    /** See {@link dev.corrosion.internal.SeedRegistry#preparing}. */
+    Optional<String> preparing();
 
     /** Returns whether each seed node is a present member or this node. */
     boolean hasAllSeeds();

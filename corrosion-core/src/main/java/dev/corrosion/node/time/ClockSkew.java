@@ -1,6 +1,7 @@
 package dev.corrosion.node.time;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.Member;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.node.runtime.ActiveWarnings;
@@ -48,6 +49,10 @@ public final class ClockSkew {
      */
     record Offset(long millis, long errorMillis) {
 
+        Offset plus(long more) {
+            return new Offset(millis + more, errorMillis);
+        }
+
         boolean agrees() {
             return Math.abs(millis) - errorMillis <= TOLERANCE.toMillis();
         }
@@ -60,6 +65,9 @@ public final class ClockSkew {
     /** Oldest first. */
     private final Map<ActorId, Offset> offsets = new LinkedHashMap<>();
 
+    /** The measurements as of the last one, on the scale of {@link #wallAhead}. They outlast the presence of their members. */
+    private List<Offset> last = List.of();
+
     private volatile double largestSeconds = Double.NaN;
     private boolean running;
     private int turn;
@@ -68,6 +76,18 @@ public final class ClockSkew {
         this.context = context;
         this.members = members;
         this.warnings = new ActiveWarnings(new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, context.loop()::now));
+        members.addListener((before, after) -> meet(after));
+    }
+
+    /** Asks the first member at once, since it may leave before the next turn. */
+    @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
+    private void meet(MemberRecord member) {
+        if (offsets.isEmpty()
+                && member.state() == Member.State.ALIVE
+                && present().equals(List.of(member))
+                && isNeeded()) {
+            measure(member);
+        }
     }
 
     /** Begins to measure if the schema needs it. Any thread, at the start and after each migration. */
@@ -151,7 +171,25 @@ public final class ClockSkew {
         if (offsets.size() > MAX_MEMBERS) {
             forget(offsets.keySet().iterator().next());
         }
+        long ahead = wallAhead();
+        last = offsets.values().stream().map(known -> known.plus(ahead)).toList();
         updateLargest();
+    }
+
+    /** Returns by how many milliseconds the wall clock is ahead of the monotonic one, which changes when it is set. */
+    private long wallAhead() {
+        return context.clock().millis() - context.loop().now() / 1_000_000;
+    }
+
+    /**
+     * Returns how the clocks of the members that were asked last would differ now. That the members have left does not make this
+     * clock right. Empty once they are forgotten.
+     */
+    List<Offset> ofFormerMembers() {
+        long ahead = wallAhead();
+        return members.members().isEmpty()
+                ? List.of()
+                : last.stream().map(known -> known.plus(-ahead)).toList();
     }
 
     private void forget(ActorId member) {

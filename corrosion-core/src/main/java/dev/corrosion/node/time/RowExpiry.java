@@ -2,6 +2,7 @@ package dev.corrosion.node.time;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Row;
+import dev.corrosion.SyncState;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.antientropy.AntiEntropy;
 import dev.corrosion.node.replication.LocalWriter;
@@ -26,13 +27,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes expired rows. A delete beats a concurrent renewal, so a node deletes only after it has checked with other members that it
+ * Deletes expired rows. A delete beats a concurrent renewal, so a node deletes only while it is current, and after it has checked with other members that it
  * lacks no write and that its clock is right.
  *
  * <p>There is no election. A node takes over when the oldest expired row of a table has stayed the same for its delay, which
@@ -80,8 +80,6 @@ public final class RowExpiry {
     private final NodeContext context;
     private final ClockSkew clocks;
     private final AntiEntropy antiEntropy;
-    private final BooleanSupplier majority;
-    private final BooleanSupplier filling;
     private final LocalWriter writer;
     private final Executor readers;
     private final ActiveWarnings warnings;
@@ -96,23 +94,11 @@ public final class RowExpiry {
     /** Null until a table needs expiry. */
     private @Nullable Random random;
 
-    /**
-     * @param majority whether this node belongs to the majority of the members
-     * @param filling whether rows are being moved into this database, to be compared with their source afterwards
-     */
     public RowExpiry(
-            NodeContext context,
-            ClockSkew clocks,
-            AntiEntropy antiEntropy,
-            BooleanSupplier majority,
-            BooleanSupplier filling,
-            LocalWriter writer,
-            Executor readers) {
+            NodeContext context, ClockSkew clocks, AntiEntropy antiEntropy, LocalWriter writer, Executor readers) {
         this.context = context;
         this.clocks = clocks;
         this.antiEntropy = antiEntropy;
-        this.majority = majority;
-        this.filling = filling;
         this.writer = writer;
         this.readers = readers;
         this.warnings = new ActiveWarnings(new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, context.loop()::now));
@@ -226,18 +212,12 @@ public final class RowExpiry {
 
     /** Completes on the event loop when this node has all that some members have now. Fails if it must not delete. */
     private CompletableFuture<Void> check(List<MemberRecord> present) {
-        if (!majority.getAsBoolean()) {
-            return CompletableFuture.failedFuture(new Obstacle("this node does not reach a majority of the members. If"
-                    + " the others are lost for good, restart it after corrosion.cluster.membership.retention"));
-        }
-        if (filling.getAsBoolean()) {
-            return CompletableFuture.failedFuture(new Obstacle("the database is not ready yet"));
+        SyncState state = antiEntropy.progress().state();
+        if (!state.isCurrent()) {
+            return CompletableFuture.failedFuture(new Obstacle(state.reason()));
         }
         if (present.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        if (!antiEntropy.progress().status().synced()) {
-            return CompletableFuture.failedFuture(new Obstacle("this node is not synced yet"));
+            return CompletableFuture.completedFuture(clocks.ofFormerMembers()).thenAccept(RowExpiry::requireRightClock);
         }
         List<MemberRecord> asked = new ArrayList<>(present);
         Collections.shuffle(asked, Objects.requireNonNull(random));
@@ -251,9 +231,16 @@ public final class RowExpiry {
         CompletableFuture<Void> answered = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new));
         context.loop().schedule(TIMEOUT, () -> answered.completeExceptionally(new Obstacle("members do not answer")));
         return answered.thenRunAsync(
-                () -> requireRightClock(offsets.stream()
-                        .flatMap(offset -> offset.join().stream())
-                        .toList()),
+                () -> {
+                    List<Offset> told = offsets.stream()
+                            .flatMap(offset -> offset.join().stream())
+                            .toList();
+                    if (told.isEmpty()) {
+                        throw new Obstacle(
+                                "no member tells its time, which earlier versions do not. Update the other nodes");
+                    }
+                    requireRightClock(told);
+                },
                 context.loop()::execute);
     }
 
@@ -271,9 +258,6 @@ public final class RowExpiry {
     }
 
     private static void requireRightClock(List<Offset> offsets) {
-        if (offsets.isEmpty()) {
-            throw new Obstacle("no member tells its time, which earlier versions do not. Update the other nodes");
-        }
         if (2 * (offsets.stream().filter(Offset::agrees).count() + 1) <= offsets.size() + 1) {
             throw new Obstacle("the clock of this node differs from those of other members: check the clocks");
         }
@@ -281,7 +265,9 @@ public final class RowExpiry {
 
     /** Deletes batch after batch. The clock may have been corrected, or the schema changed, since the round began. */
     private CompletableFuture<Void> delete(ExpiringTable table, long before, long begun) {
-        if (context.loop().now() - begun > MAX_ROUND.toNanos() || !declared().contains(table)) {
+        if (context.loop().now() - begun > MAX_ROUND.toNanos()
+                || !antiEntropy.progress().state().isCurrent()
+                || !declared().contains(table)) {
             return CompletableFuture.completedFuture(null);
         }
         return writer.write(List.of(table.deleteBatch(Math.min(before, cutoff()))))

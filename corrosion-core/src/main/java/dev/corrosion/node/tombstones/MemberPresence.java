@@ -14,31 +14,26 @@ import java.util.TreeSet;
  *
  * @param counted members expected to return: alive, suspect or down
  * @param present counted members that are not down
- * @param left members that have left the cluster
- * @param otherSeeds whether the seed nodes may include others than this node
+ * @param current whether this node is current, so that it may decide
  */
-record MemberPresence(Set<ActorId> counted, Set<ActorId> present, Set<ActorId> left, boolean otherSeeds) {
+record MemberPresence(Set<ActorId> counted, Set<ActorId> present, boolean current) {
 
     MemberPresence {
         counted = Collections.unmodifiableSet(new TreeSet<>(counted));
         present = Collections.unmodifiableSet(new TreeSet<>(present));
-        left = Collections.unmodifiableSet(new TreeSet<>(left));
     }
 
-    static MemberPresence of(Collection<MemberRecord> members, boolean otherSeeds) {
+    static MemberPresence of(Collection<MemberRecord> members, boolean current) {
         Set<ActorId> counted = new HashSet<>();
         Set<ActorId> present = new HashSet<>();
-        Set<ActorId> left = new HashSet<>();
         for (MemberRecord member : members) {
-            if (member.state() == Member.State.LEFT) {
-                left.add(member.id());
-            } else {
+            if (member.state() != Member.State.LEFT) {
                 counted.add(member.id());
                 if (member.isPresent()) {
                     present.add(member.id());
                 }
             }
         }
-        return new MemberPresence(counted, present, left, otherSeeds);
+        return new MemberPresence(counted, present, current);
     }
 }

@@ -72,6 +72,9 @@ public final class TombstoneCollector {
          */
         CompletableFuture<Boolean> behind(ActorId peer);
 
+        /** Returns whether this node is current, which a part of a divided cluster without the majority is not (G1). */
+        boolean isCurrent();
+
         /** The database could not be replaced: writes must be refused from now on, with this reason. */
         void stuck(String reason);
 
@@ -253,13 +256,8 @@ public final class TombstoneCollector {
         return lacks.parted().map(peer -> String.format(Locale.ROOT, PARTED, peer));
     }
 
-    /** Returns whether this node belongs to a majority, or is alone and has no reason to think that it is cut off (G1). */
-    public boolean hasMajority() {
-        return rule.mayDecide(members());
-    }
-
     private MemberPresence members() {
-        return MemberPresence.of(members.members(), members.hasOtherSeeds());
+        return MemberPresence.of(members.members(), listener().isCurrent());
     }
 
     private void note(ActorId peer, TombstoneRule.Relation relation) {

@@ -23,7 +23,6 @@ public final class TombstoneEpoch {
     private final long startedAt;
     private final Set<ActorId> passed = new HashSet<>();
     private Heads needed = Heads.NONE;
-    private final Set<ActorId> members = new HashSet<>();
 
     /** By member, the versions that it had and this node lacked when it last asked. */
     private final Map<ActorId, Map<ActorId, RangeSet>> available = new HashMap<>();
@@ -99,19 +98,11 @@ public final class TombstoneEpoch {
                         .isEmpty());
     }
 
-    /** Returns whether this part of the cluster may decide, which the minority of a partitioned cluster must not. */
-    boolean hasMajority(MemberPresence known) {
-        members.addAll(known.counted());
-        members.removeAll(known.left());
-        return 2 * (known.present().size() + 1) > members.size() + 1;
-    }
-
     /** Returns this epoch without actors that have been forgotten. */
     TombstoneEpoch without(Set<ActorId> forgotten) {
         TombstoneEpoch rest = new TombstoneEpoch(without(point, forgotten), startedAt);
         rest.passed.addAll(passed);
         rest.needed = Heads.copyOf(without(needed, forgotten));
-        rest.members.addAll(members);
         rest.available.putAll(available);
         return rest;
     }

@@ -45,9 +45,6 @@ final class TombstoneRule {
     private volatile boolean hasServed;
     private TombstoneEpoch epoch;
 
-    /** Whether all other members have left; it stays true when they are forgotten. */
-    private boolean isLastMember;
-
     /** Epoch of a peer, which this new node will continue when it has everything up to its point. */
     private @Nullable TombstoneEpoch offered;
 
@@ -169,19 +166,10 @@ final class TombstoneRule {
             MemberPresence known, Map<ActorId, ActorVersions> here, long nowMillis) {
         admitted.retainAll(known.counted());
         behind.retainAll(known.counted());
-        boolean over = mayDecide(known)
+        boolean over = known.current()
                 && epoch.isPassed(known, behind, here)
                 && nowMillis - epoch.startedAt() >= retentionMillis;
         return over ? epoch.point() : null;
-    }
-
-    /** Returns whether this node belongs to a majority, or is alone and has no reason to think that it is cut off (G1). */
-    synchronized boolean mayDecide(MemberPresence known) {
-        boolean majority = epoch.hasMajority(known);
-        isLastMember = majority
-                && known.counted().isEmpty()
-                && (isLastMember || !known.left().isEmpty());
-        return majority && (!known.present().isEmpty() || isLastMember || !known.otherSeeds());
     }
 
     /** Records whether a peer forgets actors, which the first release does not. */
@@ -201,7 +189,7 @@ final class TombstoneRule {
         forgetting.retainAll(known.counted());
         aligned.retainAll(known.counted());
         long age = nowMillis - horizon.generationStart();
-        return mayDecide(known)
+        return known.current()
                 && aligned.containsAll(known.present())
                 && forgetting.containsAll(known.present())
                 && (age >= retentionMillis || age < 0);

@@ -13,7 +13,6 @@ import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +120,7 @@ class ReplacedNodesTest {
             for (int day = 0; day < length; day++) {
                 days.add(Sizes.NONE);
                 try (TombstoneNode author = node()) {
-                    author.align(a.horizon(), new MemberPresence(Set.of(), Set.of(), Set.of(), true));
+                    author.align(a.horizon(), new MemberPresence(Set.of(), Set.of(), false));
                     author.merge(running);
                     for (int hour = 0; hour < HOURS; hour++) {
                         now++;
@@ -148,7 +147,9 @@ class ReplacedNodesTest {
     }
 
     private TombstoneNode node() throws SQLException {
-        return new TombstoneNode(newActor(), RETENTION, now, true);
+        TombstoneNode node = new TombstoneNode(newActor(), RETENTION, now, true);
+        node.left = left;
+        return node;
     }
 
     private ActorId newActor() {
@@ -230,8 +231,7 @@ class ReplacedNodesTest {
     }
 
     private MemberPresence known(TombstoneNode peer) {
-        Set<ActorId> remembered = new HashSet<>(left);
-        return new MemberPresence(Set.of(peer.id), Set.of(peer.id), remembered, true);
+        return new MemberPresence(Set.of(peer.id), Set.of(peer.id), true);
     }
 
     private void ask(TombstoneNode client, TombstoneNode server) throws SQLException {

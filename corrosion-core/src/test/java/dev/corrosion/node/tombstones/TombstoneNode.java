@@ -16,6 +16,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -54,6 +55,9 @@ final class TombstoneNode implements AutoCloseable {
     private TombstoneSweep.@Nullable Step sweep;
     private Supplier<@Nullable Map<ActorId, Long>> latestCollectable = () -> null;
     private long begunAt;
+
+    /** Members that have left, and are still remembered. */
+    Collection<ActorId> left = List.of();
 
     /** Time of the last contact with each other node. */
     final Map<ActorId, Long> metAt = new HashMap<>();
@@ -245,7 +249,7 @@ final class TombstoneNode implements AutoCloseable {
 
     private GoneActors gone(Connection c, MemberPresence known) {
         Set<ActorId> kept = new HashSet<>(known.counted());
-        kept.addAll(known.left());
+        kept.addAll(left);
         kept.add(id);
         return new GoneActors(replica.tombstones(c), holds(), kept);
     }

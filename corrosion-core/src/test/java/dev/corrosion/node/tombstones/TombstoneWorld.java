@@ -239,7 +239,8 @@ final class TombstoneWorld implements AutoCloseable {
                 present.add(id);
             }
         });
-        return new MemberPresence(counted, present, Set.of(), true);
+        return new MemberPresence(
+                counted, present, !present.isEmpty() && 2 * (present.size() + 1) > counted.size() + 1);
     }
 
     private long goneSince(TombstoneNode node, @Nullable TombstoneNode other) {

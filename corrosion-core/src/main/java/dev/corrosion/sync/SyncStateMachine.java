@@ -1,0 +1,300 @@
+package dev.corrosion.sync;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.Member;
+import dev.corrosion.SyncState;
+import dev.corrosion.SyncState.Phase;
+import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.protocol.QuorumView;
+import dev.corrosion.protocol.SyncPhase;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the {@link SyncState} of a node: whether it has the data, and whether it is alone. Both need positive evidence, which seeing
+ * nobody is not. Not thread-safe. Time is in nanoseconds of any origin.
+ */
+public final class SyncStateMachine {
+    /** Absent members that a comparison names. */
+    private static final int MAX_TOLD = 1000;
+
+    /** What the seed nodes say about other nodes with this database. */
+    public enum Others {
+        /** The global database lists other holders, or may do so. */
+        HOLDERS,
+        /** There are seed nodes that are not known to be this node. */
+        SEEDS,
+        /** There are no such seed nodes. But others may have this node as their seed node. */
+        UNKNOWN,
+        /** A registry of all nodes lists no other. */
+        NONE
+    }
+
+    /**
+     * What a node remembers across restarts.
+     *
+     * @param absent members that do not answer, but count for the majority
+     * @param alone time for which the database has been open since it was restored or last had a member, up to the retention
+     */
+    public record Memory(List<ActorId> absent, Duration alone) {
+        /** The time alone of a node that has never had a member, or not for longer than the retention. */
+        public static final Duration ALWAYS = Duration.ofDays(365_000);
+    }
+
+    /**
+     * What the other components know at one moment.
+     *
+     * @param seeds the configured seed nodes
+     * @param snapshot the progress of a snapshot that is being fetched or installed
+     * @param preparing why clients must be refused although the data is here
+     */
+    public record Facts(
+            InitialSync.Facts sync,
+            Others others,
+            List<String> seeds,
+            Optional<String> snapshot,
+            Optional<String> preparing) {}
+
+    private record Transition(Phase to, BooleanSupplier condition, Supplier<String> reason) {}
+
+    private final Duration retention;
+    private final InitialSync initial;
+    private final Quorum quorum = new Quorum();
+
+    /** From any phase, the node goes to the first one whose condition holds. */
+    private final List<Transition> transitions = List.of(
+            new Transition(Phase.JOINING, this::isJoining, () -> "this node is not synced yet: " + joiningActivity()),
+            new Transition(Phase.PREPARING, () -> preparing().isPresent(), () -> preparing()
+                    .orElse("")),
+            new Transition(Phase.STANDALONE, this::isStandalone, () -> ""),
+            new Transition(Phase.CURRENT, this::isCurrent, () -> ""),
+            new Transition(Phase.ISOLATED, this::isSynced, this::missingEvidence),
+            new Transition(Phase.UNCONNECTED, this::isUnconnected, this::missingEvidence),
+            new Transition(Phase.STALE, () -> true, this::missingEvidence));
+
+    /** Begins anew whenever the node regains the majority. */
+    private InitialSync catchUp;
+
+    private Facts facts;
+    private long updatedAt;
+    private Duration alone;
+    private boolean wasCurrent;
+    private boolean hasBeenCurrent;
+
+    /** Whether the node was current when the last other member left, and has met none since. */
+    private boolean isLast;
+
+    /**
+     * @param timeout see {@link InitialSync}
+     * @param retention time after which members are forgotten
+     */
+    public SyncStateMachine(
+            InitialSync.Start start,
+            @Nullable Duration timeout,
+            Duration retention,
+            Memory memory,
+            Facts facts,
+            long now) {
+        this.retention = retention;
+        this.initial = new InitialSync(start, timeout, now);
+        this.catchUp = new InitialSync(InitialSync.Start.ALONE, null, now);
+        this.facts = facts;
+        this.updatedAt = now;
+        this.alone = memory.alone();
+        quorum.expect(memory.absent());
+    }
+
+    public void memberChanged(ActorId member, Member.State state) {
+        quorum.changed(member, state);
+    }
+
+    /** Records a message of a member, and returns whether that may change the state. */
+    public boolean heard(ActorId member) {
+        return quorum.heard(member);
+    }
+
+    /** Takes the votes of absent members. */
+    public void dismiss(Predicate<ActorId> members) {
+        quorum.dismiss(members);
+    }
+
+    /**
+     * Records what a peer says about its majority.
+     *
+     * @param view without this node and the members that have left
+     */
+    public void told(QuorumView view) {
+        if (view.current()) {
+            // A member that is down here has been suspect there for long, so the peer has voted it out.
+            Set<ActorId> counted = Set.copyOf(view.absent());
+            quorum.dismiss(member ->
+                    !counted.contains(member) && !facts.sync().members().contains(member));
+        }
+        if (!hasBeenCurrent) {
+            quorum.expect(view.absent());
+        }
+    }
+
+    /** Records a comparison, with the versions that the peer has and this node lacks. */
+    public void compared(ActorId peer, SyncPhase phase, Map<ActorId, RangeSet> lacking) {
+        pending().forEach(sync -> sync.compared(peer, phase, lacking));
+    }
+
+    /** See {@link InitialSync#received}. */
+    public void received(Function<ActorId, RangeSet> versions) {
+        pending().forEach(sync -> sync.received(versions));
+    }
+
+    private List<InitialSync> pending() {
+        return Stream.of(initial, catchUp).filter(sync -> !sync.isSynced()).toList();
+    }
+
+    /** Decides anew. */
+    public void update(Facts known, long now) {
+        facts = known;
+        initial.update(facts.sync(), now);
+        if (quorum.hasMajority()) {
+            catchUp.update(facts.sync(), now);
+        } else {
+            catchUp = new InitialSync(InitialSync.Start.ALONE, null, now);
+        }
+        isLast = hasNoMembers() && (isLast || wasCurrent);
+        wasCurrent = isCurrent();
+        hasBeenCurrent |= wasCurrent;
+        alone = facts.sync().members().isEmpty() ? alone.plusNanos(now - updatedAt) : Duration.ZERO;
+        updatedAt = now;
+    }
+
+    public SyncState state() {
+        Transition taken = transitions.stream()
+                .filter(transition -> transition.condition().getAsBoolean())
+                .findFirst()
+                .orElseThrow();
+        return new SyncState(
+                taken.to(), isSynced(), initial.isCopying(), taken.reason().get());
+    }
+
+    private boolean isJoining() {
+        return !initial.isAvailable();
+    }
+
+    private Optional<String> preparing() {
+        return facts.preparing();
+    }
+
+    private boolean isStandalone() {
+        return hasNoMembers()
+                && switch (facts.others()) {
+                    case HOLDERS -> false;
+                    case SEEDS -> isLast;
+                    case UNKNOWN -> isLast || alone.compareTo(retention) >= 0;
+                    case NONE -> true;
+                };
+    }
+
+    private boolean hasNoMembers() {
+        return quorum.votes() == 1 && facts.sync().members().isEmpty();
+    }
+
+    private boolean isCurrent() {
+        return isSynced() && quorum.hasMajority() && catchUp.isSynced();
+    }
+
+    private boolean isSynced() {
+        return initial.isSynced();
+    }
+
+    private boolean isUnconnected() {
+        return !facts.seeds().isEmpty() && !initial.hasMetCluster();
+    }
+
+    private String joiningActivity() {
+        if (facts.snapshot().isPresent()) {
+            return facts.snapshot().get();
+        } else if (initial.isCopying()) {
+            return "it is fetching transactions, " + initial.missing() + " are left";
+        } else if (initial.phase() == SyncPhase.COPYING) {
+            return "it is waiting for a member to complete its copy. If all members with data are lost for good, restart it";
+        } else if (initial.isPeerCopying()) {
+            return "the members that it reaches have lost the source of their copy. If all members with data are lost for"
+                    + " good, restart the others";
+        } else if (facts.sync().refused()) {
+            return "a seed node refuses it. Compare their corrosion.cluster.id and corrosion.security.*";
+        }
+        return "it is looking for a member with data"
+                + (facts.seeds().isEmpty() ? "" : " at the seed nodes " + facts.seeds());
+    }
+
+    private String missingEvidence() {
+        if (quorum.hasMajority() || (quorum.votes() == 1 && !hasNoMembers())) {
+            return "this node is catching up with the other members";
+        } else if (!hasNoMembers()) {
+            return "this node does not reach a majority of the members, only "
+                    + (quorum.votes() - quorum.absent().size())
+                    + " of " + quorum.votes()
+                    + ". If the others are lost for good, start new nodes, or restart this one"
+                    + " after corrosion.cluster.membership.retention";
+        }
+        return switch (facts.others()) {
+            case HOLDERS ->
+                "this node reaches no other holder of its database, and the global database does not show that it is the"
+                        + " only one";
+            case SEEDS ->
+                "this node reaches none of its seed nodes. If it is the only node, remove corrosion.cluster.bootstrap";
+            case UNKNOWN, NONE ->
+                "this node was restored or has had other members, which may have newer data. It counts as the only node"
+                        + " when it has met none for corrosion.cluster.membership.retention: lower that if it is the only one";
+        };
+    }
+
+    /** Returns the phase of the first copy, which this node tells others. */
+    public SyncPhase phase() {
+        return initial.phase();
+    }
+
+    /** Returns whether the first copy is over, so that a restart may serve the database. */
+    public boolean hasFirstCopy() {
+        return initial.isAvailable() && initial.phase() != SyncPhase.COPYING;
+    }
+
+    /** Returns whether only another comparison can bring the node further. */
+    public boolean needsComparison() {
+        return !initial.isCopying() && !catchUp.isCopying() && (isJoining() || (quorum.hasMajority() && !isCurrent()));
+    }
+
+    /** Returns whether the state may change at any moment without an event. */
+    public boolean isChanging() {
+        return isJoining()
+                || (!isSynced() && !facts.sync().members().isEmpty())
+                || (quorum.hasMajority() && !isCurrent());
+    }
+
+    /**
+     * Returns what this node tells others.
+     *
+     * @param members the members that membership still knows. Others must not learn of forgotten ones, or they would count for ever
+     */
+    public QuorumView view(Supplier<Set<ActorId>> members) {
+        Set<ActorId> known = quorum.absent().isEmpty() ? Set.of() : members.get();
+        return new QuorumView(
+                isCurrent(),
+                quorum.absent().stream().filter(known::contains).limit(MAX_TOLD).toList());
+    }
+
+    /** Returns what must be stored. The time grows in steps of a hundredth of the retention. */
+    public Memory memory() {
+        Duration step = retention.dividedBy(100);
+        return new Memory(
+                List.copyOf(quorum.absent()),
+                alone.compareTo(retention) >= 0 ? Memory.ALWAYS : step.multipliedBy(alone.dividedBy(step)));
+    }
+}
