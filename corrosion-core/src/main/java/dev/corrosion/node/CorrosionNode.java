@@ -430,7 +430,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
                 .writer()
                 .writeAlone(
                         connection -> {
-                            plan.complete(SchemaMigration.apply(
+                            plan.complete(SchemaMigration.reload(
                                     connection,
                                     context.replica().schema(),
                                     schema,

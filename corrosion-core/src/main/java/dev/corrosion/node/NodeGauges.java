@@ -5,6 +5,7 @@ import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeMetric;
 import dev.corrosion.NodeMetric.Kind;
 import dev.corrosion.NodeStatus;
+import dev.corrosion.crdt.HiddenTable;
 import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.store.DatabaseLoad;
 import dev.corrosion.subscription.SubscriptionLoad;
@@ -89,6 +90,13 @@ final class NodeGauges {
                 "",
                 "Rows that are not visible because some of their values are missing",
                 parts.replication().applier().holdBack().incompleteRows()));
+        all.add(gauge(
+                "corrosion.rows.hidden",
+                "",
+                "Rows that are not visible because they do not fit the table on this node",
+                parts.context().replica().hidden().tables().stream()
+                        .mapToLong(HiddenTable::rows)
+                        .sum()));
         all.add(gauge(
                 "corrosion.db.size",
                 BYTES,

@@ -4,7 +4,6 @@ import dev.corrosion.ActorId;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.crdt.ReplicatedTable;
-import dev.corrosion.crdt.replica.ParkedRows;
 import dev.corrosion.feature.Software;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.ledger.ActorVersions;
@@ -89,7 +88,9 @@ final class StatusReport {
 
     private static List<String> warnings(NodeParts parts, Map<ActorId, NodeStatus.Versions> versions) {
         Instant now = parts.context().clock().instant();
-        List<String> warnings = new ArrayList<>(parts.replication().applier().rejections());
+        List<String> warnings = new ArrayList<>();
+        parts.context().replica().hidden().tables().forEach(table -> warnings.add(table.describe()));
+        warnings.addAll(parts.replication().applier().rejections());
         versions.forEach((actor, held) -> held.partial().stream()
                 .filter(partial -> partial.since().isBefore(now.minus(LONG_PARTIAL)))
                 .limit(MAX_PARTIAL_WARNINGS)
@@ -97,7 +98,7 @@ final class StatusReport {
                         + " has been incomplete since " + partial.since()
                         + ": it is requested again, but no connected member has the rest")));
         warnings.addAll(parts.antiEntropy().tables().conflicts());
-        warnings.addAll(parts.context().database().read(ParkedRows::warnings));
+
         warnings.addAll(parts.context().database().read(SqliteVersion::warnings));
         warnings.addAll(parts.verifier().warnings());
         warnings.addAll(parts.stalls().stalled());

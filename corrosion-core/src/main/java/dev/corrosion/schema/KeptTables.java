@@ -121,13 +121,14 @@ public final class KeptTables {
     }
 
     private void follow(ClusterTables known) throws SQLException {
-        Set<String> contested = new HashSet<>();
+        Set<String> tolerant = new HashSet<>();
         for (Map.Entry<String, List<TableDeclaration>> table : known.byName().entrySet()) {
             List<TableDeclaration> all = table.getValue();
-            if (isContested(all)) {
-                all.forEach(one -> contested.add(one.shape().name()));
+            boolean declared = memory.isDeclaredNow(table.getKey());
+            if (!declared || differsInOthersOnly(all)) {
+                all.forEach(one -> tolerant.add(one.shape().name()));
             }
-            if (!memory.isDeclaredNow(table.getKey())) {
+            if (!declared) {
                 keep(all);
             }
         }
@@ -135,12 +136,17 @@ public final class KeptTables {
             replication.end(connection);
             log.info("Keeping tables that this application does not declare, read-only: {}", changed);
         }
-        replication.roles().contested(contested);
+        replication.tolerateHidden(tolerant);
     }
 
-    private static boolean isContested(List<TableDeclaration> all) {
-        return all.stream().anyMatch(a -> all.stream()
-                .anyMatch(b -> TableConflict.exists(a, b) && TableConflict.mayRefuse(a.shape(), b.shape())));
+    /** Returns whether another application explains rows that do not fit, and no other release of this one does. */
+    private boolean differsInOthersOnly(List<TableDeclaration> all) {
+        List<TableDeclaration> own = all.stream()
+                .filter(one -> TableOrigin.application(one).equals(application))
+                .toList();
+        return own.stream().anyMatch(a -> all.stream().anyMatch(b -> TableConflict.exists(a, b)))
+                && own.stream()
+                        .noneMatch(a -> own.stream().anyMatch(b -> TableConflict.mayRefuse(a.shape(), b.shape())));
     }
 
     private void keep(List<TableDeclaration> declarations) throws SQLException {

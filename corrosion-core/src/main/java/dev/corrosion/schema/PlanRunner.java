@@ -18,9 +18,12 @@ import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +44,14 @@ final class PlanRunner {
     /** Tables with a trigger that is more recent than the recording ones. */
     private final Set<String> outdated = new LinkedHashSet<>();
 
-    PlanRunner(Connection connection, SchemaChanges replication) {
+    private final boolean mayHide;
+
+    /** Tables that have got their whole declaration, because a step had failed for their rows. */
+    private final Set<String> replaced = new HashSet<>();
+
+    /** @param mayHide whether rows that do not fit a replicated table are hidden; otherwise they fail the plan */
+    PlanRunner(Connection connection, SchemaChanges replication, boolean mayHide) {
+        this.mayHide = mayHide;
         this.connection = connection;
         this.replication = replication;
     }
@@ -59,13 +69,11 @@ final class PlanRunner {
                 continue; // does not check rows, and may need the step that failed
             }
             try {
-                if (planned.step() instanceof RebuildTable rebuild) {
-                    rebuild(
-                            rebuild,
-                            planned.keeping(),
-                            declared.table(rebuild.table()).orElse(null));
+                DeclaredSchema.Table table = mayHide ? checkedTable(planned, declared) : null;
+                if (table == null) {
+                    run(planned, declared);
                 } else {
-                    run(planned.step(), declared);
+                    runOrHide(planned, declared, table);
                 }
             } catch (SQLException | UnfitRowsException e) {
                 faults.add(
@@ -91,18 +99,58 @@ final class PlanRunner {
         if (failure instanceof SQLException e && e.getErrorCode() != SQLiteErrorCode.SQLITE_CONSTRAINT.code) {
             return false;
         }
-        try {
-            PlainSql.execute(connection, List.of("BEGIN", "ROLLBACK"));
-            return false; // ON CONFLICT ROLLBACK has ended the transaction, so further steps would be committed
-        } catch (SQLException stillOpen) {
-            PlainSql.execute(connection, "DROP TABLE IF EXISTS " + quote(TableRebuild.NEW));
-            PlainSql.execute(connection, "DROP TABLE IF EXISTS " + TableRebuild.WRITTEN);
-            return true;
-        }
+        PlainSql.execute(connection, "DROP TABLE IF EXISTS " + quote(TableRebuild.NEW));
+        PlainSql.execute(connection, "DROP TABLE IF EXISTS " + TableRebuild.WRITTEN);
+        return true;
     }
 
-    private void run(Step step, DeclaredSchema declared) throws SQLException {
-        if (step instanceof CreateTable create) {
+    /** Returns the replicated table whose rows may make the step fail, or null. */
+    private DeclaredSchema.@Nullable Table checkedTable(PlannedStep planned, DeclaredSchema declared) {
+        Optional<String> name = Optional.empty();
+        if (planned.step() instanceof RebuildTable rebuild && planned.keeping() != PlannedStep.Keeping.EVERYTHING) {
+            name = Optional.of(rebuild.table());
+        } else if (planned.step() instanceof AddColumn add) {
+            name = Optional.of(add.table());
+        } else if (planned.step() instanceof CreateObject create && create.kind() == Kind.INDEX) {
+            name = declared.other(Kind.INDEX, create.name()).map(DeclaredSchema.Other::target);
+        }
+        return name.flatMap(declared::table)
+                .filter(table -> replication.isReplicated(table.name()))
+                .orElse(null);
+    }
+
+    /** If rows make the step fail, creates the table anew and merges them into it, as a node without a database does. */
+    private void runOrHide(PlannedStep planned, DeclaredSchema declared, DeclaredSchema.Table table)
+            throws SQLException {
+        if (planned.step() instanceof AddColumn && replaced.contains(table.name())) {
+            return;
+        }
+        PlainSql.execute(connection, "SAVEPOINT __corrosion_step");
+        try {
+            run(planned, declared);
+        } catch (SQLException e) {
+            if (!SqlErrors.isCausedByRow(e)) {
+                throw e;
+            }
+            PlainSql.execute(connection, "ROLLBACK TO __corrosion_step");
+            List<String> sql = new ArrayList<>(List.of(table.sql()));
+            PresentSchema.read(connection).dependents(table.name()).forEach(item -> sql.add(item.sql()));
+            if (planned.step() instanceof CreateObject) {
+                sql.addAll(planned.step().sql());
+            }
+            TableReplacement.remove(connection, replication, table.name());
+            PlainSql.execute(connection, sql);
+            replication.adopt(connection, table.name());
+            replaced.add(table.name());
+        }
+        PlainSql.execute(connection, "RELEASE __corrosion_step");
+    }
+
+    private void run(PlannedStep planned, DeclaredSchema declared) throws SQLException {
+        Step step = planned.step();
+        if (step instanceof RebuildTable rebuild) {
+            rebuild(rebuild, planned.keeping(), declared.table(rebuild.table()).orElse(null));
+        } else if (step instanceof CreateTable create) {
             PlainSql.execute(connection, step.sql());
             replication.adopt(connection, create.table());
         } else if (step instanceof AdoptTable adopt) {

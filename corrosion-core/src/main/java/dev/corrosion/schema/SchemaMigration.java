@@ -8,6 +8,7 @@ import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.internal.ReservedTables;
+import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.store.SqlErrors;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ public final class SchemaMigration {
             SchemaFaults faults = new SchemaFaults(sources);
             List<PlannedStep> steps = new SchemaPlanner(
                             connection, declared, present, memory, replicated, allowDestructive, faults)
-                    .plan();
+                    .plan(InsertStatement.isClustered(connection));
             faults.requireNone();
             return asPlan(steps);
         } catch (SQLException e) {
@@ -85,6 +86,8 @@ public final class SchemaMigration {
      * called between {@code Recorder.begin} and {@code finish}: if a declared table exists with rows but is not
      * replicated yet, its rows become changes. Nothing else is recorded.
      *
+     * <p>In a cluster, rows that do not fit are hidden, as on a node that starts without a database and fetches them.
+     *
      * @param allowDestructive whether columns and tables may be dropped or changed
      * @param application name under which other nodes learn the declarations
      * @return executed plan
@@ -97,8 +100,31 @@ public final class SchemaMigration {
             boolean allowDestructive,
             String application,
             Instant now) {
+        return migrate(connection, replication, sources, allowDestructive, application, now, false);
+    }
+
+    /** Like {@link #apply}, for a node that serves clients: it fails if rows of its tables do not fit any more. */
+    public static SchemaPlan reload(
+            Connection connection,
+            SchemaChanges replication,
+            List<SchemaSource> sources,
+            boolean allowDestructive,
+            String application,
+            Instant now) {
+        return migrate(connection, replication, sources, allowDestructive, application, now, true);
+    }
+
+    private static SchemaPlan migrate(
+            Connection connection,
+            SchemaChanges replication,
+            List<SchemaSource> sources,
+            boolean allowDestructive,
+            String application,
+            Instant now,
+            boolean serving) {
         DeclaredSchema declared = DeclaredSchema.read(sources);
         try {
+            boolean mayHide = !serving && InsertStatement.isClustered(connection);
             SchemaMemory memory = SchemaMemory.read(connection);
             PresentSchema present = PresentSchema.read(connection);
             Set<String> replicated =
@@ -106,7 +132,7 @@ public final class SchemaMigration {
             SchemaFaults faults = new SchemaFaults(sources);
             List<PlannedStep> steps = new SchemaPlanner(
                             connection, declared, present, memory, replicated, allowDestructive, faults)
-                    .plan();
+                    .plan(mayHide);
             if (!allowDestructive) {
                 refuseDestructive(steps, faults);
             }
@@ -116,12 +142,13 @@ public final class SchemaMigration {
                     connection,
                     declared.tables().stream()
                             .collect(Collectors.toMap(DeclaredSchema.Table::name, DeclaredSchema.Table::options)));
-            new PlanRunner(connection, replication).run(steps, declared, faults);
+            new PlanRunner(connection, replication, mayHide).run(steps, declared, faults);
             withOtherOptions.retainAll(replicated);
             withOtherOptions.retainAll(PresentSchema.replicated(connection));
             for (String table : withOtherOptions) {
                 replication.refresh(connection, table);
             }
+            replication.retryHidden();
             memory.update(
                     connection, declared, PresentSchema.read(connection), allowDestructive && declared.hasOwnTables());
             new KeptTables(connection, replication, application).declare(declared, TableOrigin.read(sources), now);

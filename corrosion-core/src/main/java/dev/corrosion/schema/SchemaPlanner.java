@@ -14,6 +14,7 @@ import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.SchemaPlan.RebuildTable;
 import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.internal.ReservedTables;
+import dev.corrosion.protocol.TableShape;
 import dev.corrosion.schema.DeclaredSchema.Other;
 import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.schema.PlannedStep.Keeping;
@@ -51,6 +52,8 @@ final class SchemaPlanner {
     /** Whether undeclared tables and columns are deleted. Never in a cluster, which relies on each node's ledger. */
     private final boolean discards;
 
+    private final boolean clustered;
+
     /** Indexes, views and triggers dropped by a step of the plan. */
     private final Set<Item> dropped = new LinkedHashSet<>();
 
@@ -72,14 +75,19 @@ final class SchemaPlanner {
         this.memory = memory;
         this.faults = faults;
         this.replicated = replicated;
-        this.discards = allowDestructive && !InsertStatement.isClustered(connection);
+        this.clustered = InsertStatement.isClustered(connection);
+        this.discards = allowDestructive && !clustered;
     }
 
-    /** Returns the steps. They lead to the declared schema only if no fault was reported. */
-    List<PlannedStep> plan() throws SQLException {
+    /**
+     * Returns the steps. They lead to the declared schema only if no fault was reported.
+     *
+     * @param mayHide whether rows that do not fit a replicated table are hidden; otherwise they are a fault
+     */
+    List<PlannedStep> plan(boolean mayHide) throws SQLException {
         dropOthers();
         for (Table table : declared.tables()) {
-            plan(table);
+            plan(table, mayHide);
         }
         dropTables();
         createOthers();
@@ -122,7 +130,7 @@ final class SchemaPlanner {
                 && declared.table(item.target()).isEmpty();
     }
 
-    private void plan(Table table) throws SQLException {
+    private void plan(Table table, boolean mayHide) throws SQLException {
         Item there = present.table(table.name()).orElse(null);
         if (there == null) {
             add(new CreateTable(table.name(), List.of(table.sql())), table.statement());
@@ -144,7 +152,7 @@ final class SchemaPlanner {
         }
         refuseUniqueIndexes(table);
         if (!there.sql().equals(table.sql())) {
-            alter(table, there);
+            alter(table, there, mayHide);
         }
         if (!replicated.contains(table.name())) {
             add(new AdoptTable(table.name()), table.statement());
@@ -173,7 +181,7 @@ final class SchemaPlanner {
         }
     }
 
-    private void alter(Table table, Item there) throws SQLException {
+    private void alter(Table table, Item there, boolean mayHide) throws SQLException {
         TableColumns columns = TableColumns.read(connection, table.name());
         int before = faults.count();
         TableDifference difference =
@@ -182,10 +190,14 @@ final class SchemaPlanner {
         if (difference.isEmpty() || faults.count() > before) {
             return;
         }
+        boolean changesValues = !difference.changes().isEmpty() && !keepsValues(table, there, columns);
         List<Column> required =
                 difference.added().stream().filter(Column::isRequired).toList();
         if (!required.isEmpty() && exists("SELECT 1 FROM " + quote(table.name()))) {
-            addRequired(table, required, difference);
+            if (!mayHide || !replicated.contains(table.name())) {
+                refuseRequired(table, required);
+            }
+            addRequired(table, required, difference, changesValues);
             return;
         }
         Map<String, String> additions = new LinkedHashMap<>();
@@ -204,15 +216,40 @@ final class SchemaPlanner {
                 || stored
                 || !difference.changes().isEmpty()
                 || !canAlter(table, there, alterations)) {
-            rebuild(table, columns, difference, keeps);
+            rebuild(table, columns, difference, keeps, changesValues);
             return;
         }
         additions.forEach((column, sql) -> add(new AddColumn(table.name(), column, List.of(sql)), table.statement()));
         removals.forEach((column, sql) -> add(new DropColumn(table.name(), column, List.of(sql)), table.statement()));
     }
 
+    /** In a cluster, other constraints destroy nothing. Other types convert values, and other defaults replace some. */
+    private boolean keepsValues(Table table, Item there, TableColumns present) throws SQLException {
+        TableShape before = TableShapes.of(connection, there).orElse(null);
+        TableShape after = TableShapes.of(table).orElse(null);
+        if (!clustered || !replicated.contains(table.name()) || before == null || after == null) {
+            return false;
+        }
+        for (TableShape.Column old : before.columns()) {
+            Column declaredColumn = table.columns().find(old.name()).orElse(null);
+            if (declaredColumn == null) {
+                continue;
+            }
+            Column presentColumn = present.find(old.name()).orElseThrow();
+            if (after.column(old.name())
+                            .filter(column -> column.affinity().equals(old.affinity()))
+                            .isEmpty()
+                    || !(TableRebuild.sameDefault(declaredColumn, presentColumn)
+                            || declaredColumn.isRequired()
+                            || presentColumn.isRequired())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Rows can get a required column only with the values that were kept when it was removed, as in a rollback. */
-    private void addRequired(Table table, List<Column> required, TableDifference difference) throws SQLException {
+    private void refuseRequired(Table table, List<Column> required) throws SQLException {
         for (Column column : required) {
             if (!replicated.contains(table.name())
                     || !exists("SELECT 1 FROM " + PresentSchema.INTERNAL + "_parked WHERE tbl = "
@@ -224,12 +261,14 @@ final class SchemaPlanner {
                                 + column.name() + ", which is NOT NULL. Give it a DEFAULT, or drop NOT NULL");
             }
         }
+    }
+
+    private void addRequired(Table table, List<Column> required, TableDifference difference, boolean changesValues) {
         List<String> reasons = new ArrayList<>();
-        required.forEach(column -> reasons.add("the column " + column.name() + " is declared again"));
+        required.forEach(column -> reasons.add("the column " + column.name() + " is new and required"));
         difference.changes().forEach(change -> reasons.add(change.what()));
         dropped.addAll(present.dependents(table.name()));
-        Step step =
-                new RebuildTable(table.name(), reasons, !difference.changes().isEmpty(), List.of(table.sql()));
+        Step step = new RebuildTable(table.name(), reasons, changesValues, List.of(table.sql()));
         steps.add(new PlannedStep(step, table.statement(), null, Keeping.EVERYTHING));
     }
 
@@ -275,7 +314,8 @@ final class SchemaPlanner {
         return Scratch.takes(before, alterations);
     }
 
-    private void rebuild(Table table, TableColumns columns, TableDifference difference, boolean keeps) {
+    private void rebuild(
+            Table table, TableColumns columns, TableDifference difference, boolean keeps, boolean changesValues) {
         List<String> reasons = new ArrayList<>();
         difference.added().forEach(column -> reasons.add("the column " + column.name() + " is new"));
         difference
@@ -287,8 +327,7 @@ final class SchemaPlanner {
         Step step = new RebuildTable(
                 table.name(),
                 reasons,
-                (!keeps && !difference.lost().isEmpty())
-                        || !difference.changes().isEmpty(),
+                (!keeps && !difference.lost().isEmpty()) || changesValues,
                 TableRebuild.sql(table, columns, knownCells, kept(table.name())));
         SqlToken at = difference.changes().isEmpty()
                 ? null

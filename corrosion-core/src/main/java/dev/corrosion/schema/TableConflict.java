@@ -39,14 +39,15 @@ public final class TableConflict {
         return declaration.application().isEmpty() || TableOrigin.of(declaration) != TableOrigin.APPLICATION;
     }
 
-    /** Returns whether one of the tables may refuse a row of the other. */
+    /** Returns whether the first table may refuse a row of the second. */
     static boolean mayRefuse(TableShape a, TableShape b) {
         return !a.hasRowsOf(b)
-                || a.columns().stream().anyMatch(column -> b.column(column.name())
-                        .filter(other -> !column.constraints().equals(other.constraints())
-                                || (!column.constraints().isEmpty()
-                                        && !column.affinity().equals(other.affinity())))
-                        .isPresent());
+                || a.columns().stream()
+                        .filter(column -> !column.constraints().isEmpty())
+                        .anyMatch(column -> b.column(column.name())
+                                .map(other -> !column.constraints().equals(other.constraints())
+                                        || !column.affinity().equals(other.affinity()))
+                                .orElse(column.defaultValue().isEmpty()));
     }
 
     /** Returns a warning in one line. */

@@ -55,7 +55,8 @@ final class TableRebuild {
         }
         List<String> sql = new ArrayList<>();
         sql.add(create(table.sql()));
-        sql.add("INSERT INTO " + quote(NEW) + " (" + String.join(", ", copied.keySet()) + ") SELECT "
+        // OR ABORT overrides an ON CONFLICT clause of the table, which would drop rows.
+        sql.add("INSERT OR ABORT INTO " + quote(NEW) + " (" + String.join(", ", copied.keySet()) + ") SELECT "
                 + String.join(", ", copied.values()) + " FROM " + quote(table.name()));
         sql.addAll(swap(table.name()));
         kept.forEach(item -> sql.add(item.sql()));

@@ -75,7 +75,7 @@ final class TableReplacement {
             statement.execute("INSERT OR ABORT INTO " + TableRebuild.NEW + " (" + names + ") SELECT " + names + " FROM "
                     + quote(before.name()));
         } catch (SQLException e) {
-            if (SqlErrors.code(e) != SqlErrors.CONSTRAINT && SqlErrors.code(e) != SqlErrors.MISMATCH) {
+            if (!SqlErrors.isCausedByRow(e)) {
                 throw e;
             }
             statement.execute("DROP TABLE " + TableRebuild.NEW);

@@ -17,6 +17,7 @@ public final class SqlErrors {
 
     public static final int CONSTRAINT = 19;
     public static final int MISMATCH = 20;
+    private static final int GENERIC = 1;
     private static final int NO_MEMORY_LEFT = 7;
     static final int READ_ONLY = 8;
     static final int IO_ERROR = 10;
@@ -71,6 +72,15 @@ public final class SqlErrors {
     /** Returns the primary result code. */
     public static int code(SQLException e) {
         return e.getErrorCode() & 0xff;
+    }
+
+    /**
+     * Returns whether a valid statement has failed for the values of a row: for a constraint, a type, its size, or a function in a
+     * CHECK, generated column or index, which SQLite reports as a generic error.
+     */
+    public static boolean isCausedByRow(SQLException e) {
+        int code = code(e);
+        return code == CONSTRAINT || code == MISMATCH || code == TOO_BIG || code == GENERIC;
     }
 
     /** Returns the message of SQLite. */

@@ -27,9 +27,9 @@ public record Commit(
         return new Commit(Map.of(self, List.of(new VersionRange(version, version))), tables, Set.of(), changes);
     }
 
-    /** Creates a commit of remote versions. */
-    public static Commit applied(Map<ActorId, List<VersionRange>> versions, Set<String> tables) {
-        return new Commit(versions, tables, Set.of(), List.of());
+    /** Creates a commit of remote versions, which have hidden visible rows in some tables. */
+    public static Commit applied(Map<ActorId, List<VersionRange>> versions, Set<String> tables, Set<String> hiding) {
+        return new Commit(versions, tables, hiding, List.of());
     }
 
     /** Creates a change of whole tables without a version. */

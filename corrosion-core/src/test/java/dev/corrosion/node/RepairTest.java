@@ -70,7 +70,7 @@ class RepairTest {
     }
 
     @Test
-    void appliesOtherVersionsWhenOneViolatesConstraint() {
+    void appliesAllVersionsWhenARowViolatesConstraint() {
         Corrosion strict = cluster.start(cluster.withoutSchema("strict", TestCluster.NO_SECRET)
                 .schema(TestCluster.SCHEMA.replace("title TEXT", "title TEXT CHECK (title <> 'bad')")));
         Corrosion other = cluster.start("other");
@@ -82,7 +82,7 @@ class RepairTest {
         await().untilAsserted(() ->
                 assertThat(strict.status().warnings()).hasSize(1).allMatch(warning -> warning.contains("todo")));
         await().untilAsserted(
-                        () -> assertThat(strict.status().missingVersions()).isEqualTo(1));
+                        () -> assertThat(strict.status().missingVersions()).isZero());
     }
 
     @Test

@@ -7,7 +7,6 @@ import dev.corrosion.SchemaPlan;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ScanPosition;
 import dev.corrosion.crdt.TombstoneBatch;
-import dev.corrosion.crdt.replica.ParkedRows;
 import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.protocol.TableDeclaration;
@@ -73,7 +72,7 @@ class ClusteredSchemaTest extends SchemaTestBase {
         String all = "SELECT id, item, amount FROM orders ORDER BY id";
         assertThat(query(all)).isEqualTo(owner.query(all));
         assertThat(changes()).containsExactlyInAnyOrderElementsOf(owner.changes());
-        assertThat(database.read(ParkedRows::warnings)).isEmpty();
+        assertThat(replica.hidden().tables()).isEmpty();
     }
 
     @ParameterizedTest
@@ -168,15 +167,15 @@ class ClusteredSchemaTest extends SchemaTestBase {
         migrate(OWN + "CREATE TABLE orders (" + columns + ")");
         learn(declaration("shop", ORDERS, 0));
         fetch();
-        assertThat(database.read(ParkedRows::warnings))
-                .singleElement()
-                .asString()
-                .contains("orders on this node: 2.");
+        assertThat(replica.hidden().tables()).singleElement().satisfies(table -> {
+            assertThat(table.describe()).contains("orders hides 2 rows");
+            assertThat(table.tolerated()).isTrue();
+        });
 
         owner.write("DELETE FROM orders");
         fetch();
 
-        assertThat(database.read(ParkedRows::warnings)).isEmpty();
+        assertThat(replica.hidden().tables()).isEmpty();
     }
 
     @Test

@@ -184,9 +184,10 @@ class SchemaFaultsTest extends SchemaTestBase {
 
         assertFaults(
                 () -> migrateDestructively(table("a", strict), table("b", strict), table("c", strict)), "a.x", "c.x");
-        // This failure ends the transaction, so that later steps would be committed.
+        // This clause must not end the transaction, or later steps would be committed.
         String ending = "x NOT NULL ON CONFLICT ROLLBACK DEFAULT 1";
-        assertFaults(() -> migrateDestructively(table("a", ending), table("b", strict), table("c", strict)), "a.x");
+        assertFaults(
+                () -> migrateDestructively(table("a", ending), table("b", strict), table("c", strict)), "a.x", "c.x");
 
         assertThat(schemaRows()).isEqualTo(before);
         write("UPDATE a SET x = 2", "UPDATE c SET x = 2");

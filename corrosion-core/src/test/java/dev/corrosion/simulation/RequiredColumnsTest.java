@@ -78,12 +78,14 @@ class RequiredColumnsTest {
         cluster.write(b, "INSERT INTO t VALUES ('x', '1', '1'), ('y', '1', '1')", "UPDATE t SET c = '2'");
         cluster.healAndAgree();
         assertThat(a.process().node().query("SELECT * FROM t")).isEmpty();
-        assertThat(a.process().node().status().warnings()).anyMatch(line -> line.contains("lacks a NOT NULL column"));
+        assertThat(a.process().node().status().warnings())
+                .anyMatch(line -> line.contains("t hides 2 rows") && line.contains("NOT NULL constraint failed: t.b"));
 
         cluster.write(c, "UPDATE t SET b = '3' WHERE k = 'x'", "DELETE FROM t WHERE k = 'y'");
 
         cluster.assertEverywhere("SELECT k, a, c FROM t", "[x, 1, 2]");
-        assertThat(a.process().node().status().warnings()).noneMatch(line -> line.contains("incomplete"));
+        assertThat(a.process().node().status().warnings())
+                .noneMatch(line -> line.contains("incomplete") || line.contains("hides"));
     }
 
     @Test
@@ -99,12 +101,17 @@ class RequiredColumnsTest {
     }
 
     @Test
-    void rowsCannotGetANewRequiredColumn() {
+    void rowsWithoutANewRequiredColumnAreHiddenUntilItGetsADefault() {
         cluster.start(WITHOUT_B, a);
         cluster.write(a, "INSERT INTO t VALUES ('x', '1', '1')");
 
-        assertThatThrownBy(() -> cluster.start(SCHEMA, a))
-                .hasStackTraceContaining("its rows have no value for the new column b");
+        cluster.start(SCHEMA, a);
+        cluster.assertEverywhere("SELECT * FROM t");
+        assertThat(a.process().node().status().warnings())
+                .anyMatch(line -> line.contains("NOT NULL constraint failed: t.b"));
+
+        cluster.start(SCHEMA.replace("b TEXT NOT NULL", "b TEXT NOT NULL DEFAULT 'b'"), a);
+        cluster.assertEverywhere("SELECT k, a, b, c FROM t", "[x, 1, b, 1]");
     }
 
     @Test
@@ -113,8 +120,9 @@ class RequiredColumnsTest {
         cluster.write(a, "INSERT INTO t VALUES ('x', '1', '1')");
         String withDefault = SCHEMA.replace("b TEXT NOT NULL", "b TEXT NOT NULL DEFAULT ''");
         cluster.start(withDefault, a);
-        a.allowDestructive = true;
-        assertThatThrownBy(() -> cluster.start(SCHEMA, a)).hasStackTraceContaining("NOT NULL constraint failed: t.b");
+        cluster.start(SCHEMA, a);
+        assertThat(a.process().node().status().warnings())
+                .anyMatch(line -> line.contains("NOT NULL constraint failed: t.b"));
 
         cluster.start(withDefault, a);
         cluster.write(a, "UPDATE t SET b = '2'");

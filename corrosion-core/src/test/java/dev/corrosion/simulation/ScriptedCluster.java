@@ -18,6 +18,10 @@ final class ScriptedCluster implements AutoCloseable {
     final Machine c;
 
     ScriptedCluster(Path directory) {
+        this(directory, Duration.ofHours(1));
+    }
+
+    ScriptedCluster(Path directory, Duration verifyInterval) {
         Settings settings = new Settings(
                 3,
                 1,
@@ -25,7 +29,7 @@ final class ScriptedCluster implements AutoCloseable {
                 Duration.ZERO,
                 RETENTION,
                 Duration.ofSeconds(1),
-                Duration.ofHours(1),
+                verifyInterval,
                 Long.MAX_VALUE - 1,
                 Long.MAX_VALUE,
                 0,

@@ -1,11 +1,16 @@
 package dev.corrosion.crdt.compare;
 
+import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.TableReader;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlValues;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class ComparedTable {
 
     /** Column outside the key, with its number in the clock and the hash of its declaration. */
-    private record Column(String name, int id, long declared) {}
+    private record Column(String name, int id, long declared, TableReader.Column definition) {}
 
     private final long id;
     private final String name;
@@ -66,7 +71,7 @@ public final class ComparedTable {
             Integer number = ids.get(column.name());
             if (column.keyPlace() == 0 && number != null) {
                 String text = column.name() + '\0' + column.affinity() + '\0' + column.defaultValue();
-                columns.add(new Column(column.name(), number, hash(text)));
+                columns.add(new Column(column.name(), number, hash(text), column));
             }
         }
         columns.sort(Comparator.comparing(Column::name));
@@ -143,6 +148,35 @@ public final class ComparedTable {
 
     public List<String> columns() {
         return columns.stream().map(Column::name).toList();
+    }
+
+    /** Returns what a column would hold after a change, converted by its affinity; without a change, its default. */
+    @Nullable Object value(Connection connection, int index, @Nullable Change change) throws SQLException {
+        TableReader.Column column = columns.get(index).definition();
+        // In a comparison with a CAST, SQLite converts the other side only if that loses nothing.
+        String converted =
+                switch (column.affinity()) {
+                    case "BLOB" -> "v";
+                    case "TEXT" -> "iif(typeof(v) = 'blob', v, CAST(v AS TEXT))";
+                    case "REAL" -> "iif(CAST(v AS NUMERIC) = +v, CAST(v AS REAL), v)";
+                    default ->
+                        "CASE +v WHEN CAST(CAST(v AS NUMERIC) AS INTEGER) THEN CAST(CAST(v AS NUMERIC) AS INTEGER)"
+                                + " WHEN CAST(v AS NUMERIC) THEN CAST(v AS NUMERIC) ELSE v END";
+                };
+        String declared = String.valueOf(column.defaultValue());
+        // SQLite takes a name after DEFAULT as a text.
+        boolean isName = declared.matches("(?i)(?!(null|true|false|current_\\w+)$)[a-z_]\\w*");
+        String value = change != null ? "?" : isName ? SqlNames.literal(declared) : "(" + declared + ")";
+        try (PreparedStatement select =
+                connection.prepareStatement("SELECT " + converted + " FROM (SELECT " + value + " AS v)")) {
+            if (change != null) {
+                SqlValues.bind(select, 1, change.val());
+            }
+            try (ResultSet row = select.executeQuery()) {
+                row.next();
+                return SqlValues.read(row, 1);
+            }
+        }
     }
 
     int columnId(int index) {

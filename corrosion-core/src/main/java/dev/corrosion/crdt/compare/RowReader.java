@@ -1,6 +1,7 @@
 package dev.corrosion.crdt.compare;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.RowState;
@@ -8,6 +9,7 @@ import dev.corrosion.crdt.ScanPosition;
 import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.crdt.Sql;
 import dev.corrosion.crdt.replica.ClockTables;
+import dev.corrosion.crdt.replica.HiddenRows;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
@@ -198,6 +200,9 @@ public final class RowReader {
         }
         Map<Integer, SiteStamp> apart = apart(row.getString(keys + 8));
         boolean present = row.getBoolean(keys + FIXED);
+        if (!present && cl % 2 == 1 && base == null && apart.isEmpty()) {
+            return hidden(key, cl);
+        }
         SiteStamp sentinel = apart.getOrDefault(ClockTables.SENTINEL, sentinel(base, cl, n));
         List<RowState.Cell> cells = new ArrayList<>();
         for (int i = 0; i < table.columns().size(); i++) {
@@ -209,6 +214,28 @@ public final class RowReader {
                     SqlValues.read(row, keys + FIXED + 1 + i)));
         }
         return new RowState(key, cl, present, isRegular(cl, n, base, apart), sentinel, cells);
+    }
+
+    /** Returns a hidden row as the table would show it, so that it equals the copies of nodes that do. */
+    private RowState hidden(RowKey key, long cl) throws SQLException {
+        Map<String, Change> stored = new HashMap<>();
+        for (Change change : HiddenRows.changes(connection, table.name(), key.packed())) {
+            if (change.cl() == cl) {
+                stored.put(change.cid(), change);
+            }
+        }
+        List<RowState.Cell> cells = new ArrayList<>();
+        for (int i = 0; i < table.columns().size(); i++) {
+            Change change = stored.get(table.columns().get(i));
+            cells.add(new RowState.Cell(table.columns().get(i), stamp(change), table.value(connection, i, change)));
+        }
+        return new RowState(key, cl, !stored.isEmpty(), !stored.isEmpty(), stamp(stored.get(Change.SENTINEL)), cells);
+    }
+
+    private static @Nullable SiteStamp stamp(@Nullable Change change) {
+        return change == null
+                ? null
+                : new SiteStamp(change.colVersion(), change.site(), change.dbVersion(), change.seq(), change.ts());
     }
 
     /** Returns the record of the sentinel that a row's stamp implies, see {@link ClockTables}. */

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code n > 0}: it applies to the cells with numbers below n, which were written together: the seq of cell i is that
  *       of the stamp plus i. If the causal length is above 1, it also applies to the row's sentinel, with the seq before it;
  *   <li>{@code n = 0}: it applies to the sentinel only: the row is deleted, or all its cells have records of their own;
- *   <li>{@code n = 0} without a version: it applies to nothing.
+ *   <li>{@code n = 0} without a version: it applies to nothing. If no cell has a record either, the row is one of the
+ *       {@link HiddenRows}.
  * </ul>
  *
  * <p>The <i>cell</i> table has records only for cells, and for the sentinel under number -1, that differ from this. An
@@ -168,6 +169,12 @@ public final class ClockTables {
             statement.execute("CREATE INDEX " + rows() + "_version ON " + rows() + " (actor, version, seq)");
             statement.execute("CREATE INDEX " + cells() + "_version ON " + cells() + " (actor, version, seq)");
         }
+    }
+
+    /** Returns the condition that the record {@code r} of the row table belongs to a hidden row. */
+    String isHidden() {
+        return "r.actor IS NULL AND r.cl % 2 = 1 AND NOT EXISTS (SELECT 1 FROM " + cells() + " c WHERE "
+                + sameKeys("c.", "r.") + ")";
     }
 
     /** Condition for tombstones in the row table. */

@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * Changes of tables and columns that this database does not have, because other nodes have another schema. They are
  * stored and forwarded until the schema arrives, and then merged (rule A2). Of several changes of a cell only the
- * winner is stored.
+ * winner is stored. The changes of {@link HiddenRows} and {@link IncompleteRows} are stored here too.
  */
 final class DeferredChanges {
 
@@ -31,9 +31,7 @@ final class DeferredChanges {
                 "CREATE TABLE IF NOT EXISTS " + TABLE + " (tbl TEXT NOT NULL, pk BLOB NOT NULL, cid TEXT NOT NULL, val,"
                         + " cv INTEGER NOT NULL, version INTEGER NOT NULL, actor INTEGER NOT NULL, cl INTEGER NOT NULL,"
                         + " seq INTEGER NOT NULL, ts TEXT NOT NULL, PRIMARY KEY (tbl, pk, cid)) WITHOUT ROWID",
-                "CREATE INDEX IF NOT EXISTS " + TABLE + "_version ON " + TABLE + " (actor, version, seq)",
-                "CREATE TABLE IF NOT EXISTS " + ParkedRows.UNFIT
-                        + " (tbl TEXT NOT NULL, pk BLOB NOT NULL, PRIMARY KEY (tbl, pk)) WITHOUT ROWID");
+                "CREATE INDEX IF NOT EXISTS " + TABLE + "_version ON " + TABLE + " (actor, version, seq)");
     }
 
     /** Stores the change unless a winning one is already stored. Returns whether it was stored. */

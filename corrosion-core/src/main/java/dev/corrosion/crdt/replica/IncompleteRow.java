@@ -19,7 +19,7 @@ public record IncompleteRow(String table, RowKey key, long cl, List<String> miss
     }
 
     /**
-     * Returns whether another node's database shows this row and has no value in the missing columns either. Then its
+     * Returns whether another node's database has this row, shown or hidden, and has no value in the missing columns either. Then its
      * insert did not write them, because its author did not have them. On any connection of that database.
      *
      * @param tables replicated tables of that database
@@ -30,7 +30,7 @@ public record IncompleteRow(String table, RowKey key, long cl, List<String> miss
             throws SQLException {
         ReplicatedTable there = ReplicatedTable.find(tables, table).orElse(null);
         RowClock row = there == null ? null : IncompleteRows.clock(statements, new ClockTables(there), key.packed());
-        if (there == null || row == null || row.causalLength() != cl) {
+        if (there == null || row == null || row.life() != cl) {
             return false;
         }
         for (String column : missing) {

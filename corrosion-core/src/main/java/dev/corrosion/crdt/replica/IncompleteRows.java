@@ -118,9 +118,7 @@ public final class IncompleteRows {
      * @return the changes to be merged now: the others, and the stored ones of rows that have become whole
      */
     public List<Change> admit(List<Change> changes, Evidence evidence) throws SQLException {
-        if (affected.isEmpty()
-                && (evidence == Evidence.WHOLE || evidence == Evidence.CONSISTENT)
-                && changes.stream().noneMatch(change -> catalog.hasRequiredColumns(change.table()))) {
+        if (affected.isEmpty() && (evidence == Evidence.WHOLE || evidence == Evidence.CONSISTENT)) {
             return changes;
         }
         List<Change> admitted = new ArrayList<>(changes.size());
@@ -133,14 +131,7 @@ public final class IncompleteRows {
 
     private List<Change> admit(UserTable table, List<Change> row, boolean proven) throws SQLException {
         byte[] key = row.get(0).pk();
-        boolean hasRequired = !table.required().isEmpty();
-        if (hasRequired
-                && creates(table, row)
-                && (lacksRequired(table, row)
-                        || !DeferredChanges.ofRow(statements, table.name(), key).isEmpty())) {
-            return assemble(table, row, proven);
-        }
-        if ((hasRequired || affected.contains(table.name())) && contains(statements, table.name(), key)) {
+        if (affected.contains(table.name()) && contains(statements, table.name(), key)) {
             List<Change> stored = DeferredChanges.ofRow(statements, table.name(), key);
             List<Change> all = new ArrayList<>(row);
             all.addAll(stored);
@@ -152,39 +143,17 @@ public final class IncompleteRows {
         if (proven || mayMerge(table, row)) {
             return row;
         }
-        store(row, false);
+        store(row);
         return List.of();
     }
 
-    /**
-     * R7: SQLite creates a row only with all required values, but these may be spread over the versions of a transaction. Returns
-     * the winning changes of the row once they have them.
-     */
-    private List<Change> assemble(UserTable table, List<Change> row, boolean proven) throws SQLException {
-        byte[] key = row.get(0).pk();
-        store(row, proven);
-        List<Change> stored = DeferredChanges.ofRow(statements, table.name(), key);
-        if (life(row) != life(stored) || lacksRequired(table, stored) || !(proven || mayMerge(table, stored))) {
-            return List.of();
-        }
-        remove(table.name(), key, stored);
-        return stored;
-    }
-
-    /** @param proven whether the row waits only for the rest of this transaction, which casts no doubt on other rows */
-    private void store(List<Change> row, boolean proven) throws SQLException {
+    private void store(List<Change> row) throws SQLException {
         Change first = row.get(0);
         for (Change change : row) {
             DeferredChanges.keep(statements, actors, change);
         }
-        if (!proven) {
-            affected.add(first.table());
-        }
+        affected.add(first.table());
         added += update("INSERT OR IGNORE INTO " + TABLE + " VALUES (?, ?)", first.table(), first.pk());
-    }
-
-    private static boolean lacksRequired(UserTable table, List<Change> row) {
-        return !missing(table.required(), row).isEmpty();
     }
 
     /**
@@ -197,10 +166,7 @@ public final class IncompleteRows {
         byte[] key = row.key().packed();
         UserTable table = catalog.writable(statements, row.table());
         List<Change> stored = DeferredChanges.ofRow(statements, row.table(), key);
-        if (table == null
-                || stored.isEmpty()
-                || (confirmed && life(stored) == row.cl() && !lacksRequired(table, stored))
-                || mayMerge(table, stored)) {
+        if (table == null || stored.isEmpty() || (confirmed && life(stored) == row.cl()) || mayMerge(table, stored)) {
             remove(row.table(), key, stored);
             return stored;
         }
@@ -230,7 +196,7 @@ public final class IncompleteRows {
         RowClock here = life % 2 == 0 || table.changes().hasOtherKey(row.get(0).pk())
                 ? null
                 : clock(statements, table.clock(), row.get(0).pk());
-        return here != null && here.causalLength() < life;
+        return here != null && here.life() < life;
     }
 
     /** Returns the records of a row; null if the key does not fit the table. */

@@ -39,7 +39,7 @@ final class InternalTables {
     /** Creates missing tables, inside the caller's transaction. */
     static void prepare(Connection connection) throws SQLException {
         PlainSql.execute(connection, CREATE);
-        PlainSql.execute(connection, IncompleteRows.CREATE);
+        PlainSql.execute(connection, List.of(IncompleteRows.CREATE, HiddenRows.CREATE));
         PlainSql.execute(connection, DeferredChanges.create());
         PlainSql.execute(
                 connection,

@@ -1,13 +1,17 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.sql.UnicodeText;
 import dev.corrosion.store.Database;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoField;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteLimits;
+import org.sqlite.core.Codes;
 
 /**
  * The running local transaction, and the SQL functions through which the triggers read its version, seq and timestamp.
@@ -35,6 +40,7 @@ final class LocalWrites {
     private static final String BACKDATE = "corrosion_backdate";
 
     private final ReplicatedTables catalog;
+    private final HiddenRows hidden;
     private final Set<Long> tables = new HashSet<>();
     private @Nullable SQLiteConnection limits;
     private boolean active;
@@ -46,7 +52,8 @@ final class LocalWrites {
     private long version;
     private long seq;
 
-    LocalWrites(ReplicatedTables catalog) {
+    LocalWrites(ReplicatedTables catalog, HiddenRows hidden) {
+        this.hidden = hidden;
         this.catalog = catalog;
     }
 
@@ -57,6 +64,7 @@ final class LocalWrites {
         Function.create(connection, Triggers.RECORDING, function(f -> f.number(recording(f))), 3, 0);
         Function.create(connection, Triggers.VERSION, function(f -> f.number(version)), 0, perStatement);
         Function.create(connection, Triggers.NOW, function(f -> f.number(micros)), 0, perStatement);
+        Function.create(connection, Triggers.REPLACED, function(this::replaced), -1, 0);
         Function.create(connection, BACKDATE, function(this::backdate), 0, 0);
         Function.create(connection, Triggers.TS, function(f -> f.timestamp(ts)), 0, perStatement);
         Function.create(connection, Triggers.SEQ, function(f -> f.number(nextSeq(f.argument(0), f.argument(1)))), 2, 0);
@@ -126,6 +134,11 @@ final class LocalWrites {
 
     Set<Long> tables() {
         return tables;
+    }
+
+    private void replaced(Call key) throws SQLException {
+        hidden.changed();
+        key.blob(PackedKey.pack(key.values()));
     }
 
     private void backdate(Call call) throws SQLException {
@@ -198,6 +211,25 @@ final class LocalWrites {
             } else {
                 result(ts.text());
             }
+        }
+
+        void blob(byte[] value) throws SQLException {
+            result(value);
+        }
+
+        /** Returns all arguments, none of which is NULL. */
+        List<Object> values() throws SQLException {
+            List<Object> values = new ArrayList<>();
+            for (int i = 0; i < args(); i++) {
+                values.add(
+                        switch (value_type(i)) {
+                            case Codes.SQLITE_INTEGER -> value_long(i);
+                            case Codes.SQLITE_FLOAT -> value_double(i);
+                            case Codes.SQLITE_TEXT -> new String(bytes(i), StandardCharsets.UTF_8);
+                            default -> bytes(i);
+                        });
+            }
+            return values;
         }
 
         long argument(int index) throws SQLException {

@@ -23,9 +23,12 @@ final class Merger {
     private final ActorId self;
     private final long ownVersion;
     private final Actors actors;
+    private final HiddenRows hidden;
     private final Set<String> tables = new HashSet<>();
     private final List<Boolean> impact = new ArrayList<>();
 
+    private final List<Change> revealed = new ArrayList<>();
+    private final Set<String> hiding = new HashSet<>();
     private final List<Change> ofUnknownColumns = new ArrayList<>();
     private final boolean whole;
     private boolean ownReplaced;
@@ -35,12 +38,13 @@ final class Merger {
     /**
      * @param ownVersion last version of this actor in the running transaction
      * @param whole whether the changes are complete versions: then those of unknown tables and columns are stored (A2),
-     *     and a row that exists again keeps nothing of its earlier life (D9)
+     *     rows that do not fit are hidden (M16), and a row that exists again keeps nothing of its earlier life (D9)
      */
     Merger(
             PreparedStatements statements,
             ReplicatedTables catalog,
             Actors actors,
+            HiddenRows hidden,
             ActorId self,
             long ownVersion,
             boolean whole) {
@@ -49,6 +53,7 @@ final class Merger {
         this.self = self;
         this.ownVersion = ownVersion;
         this.actors = actors;
+        this.hidden = hidden;
         this.whole = whole;
     }
 
@@ -62,7 +67,7 @@ final class Merger {
         }
         try {
             if (whole && hasOtherKey(change)) {
-                impact.add(ParkedRows.parkUnfit(statements, actors, change));
+                impact.add(hidden.keepWithOtherKey(change));
                 return;
             }
             if (whole && isUnknown(change)) {
@@ -91,13 +96,7 @@ final class Merger {
     /** Returns whether the change belongs to a table or column that this database may still get. */
     private boolean isUnknown(Change change) throws SQLException {
         UserTable table = catalog.writable(statements, change.table());
-        if (table == null) {
-            return true;
-        }
-        return !change.isSentinel()
-                && change.cl() % 2 == 1
-                && table.clock().id(change.cid()) == null
-                && !table.key().contains(change.cid());
+        return table == null || (change.cl() % 2 == 1 && !table.knows(change));
     }
 
     MergeResult finish() throws SQLException {
@@ -106,7 +105,7 @@ final class Merger {
             rowOf(change).apply(change.asSentinel());
         }
         writeRow();
-        return new MergeResult(impact, tables);
+        return new MergeResult(impact, tables, revealed, hiding);
     }
 
     /** Returns whether records of this actor were replaced, so that its last version may not occur any more. */
@@ -127,7 +126,7 @@ final class Merger {
         }
         List<@Nullable Object> key = key(change, table);
         boolean isNew = change.cl() == 1 && change.colVersion() == 1; // unless two nodes inserted the same row
-        row = new RowMerge(statements, actors, table, key, whole, !isNew);
+        row = new RowMerge(statements, actors, hidden, table, change.pk(), key, whole, !isNew);
         first = change;
         return row;
     }
@@ -171,6 +170,10 @@ final class Merger {
             ownReplaced |= done.replaces(actors.number(self));
             if (done.write()) {
                 tables.add(of.table());
+            }
+            revealed.addAll(done.revealed());
+            if (done.hasVanished()) {
+                hiding.add(of.table());
             }
         } catch (SQLException e) {
             throw rejected(of, e);

@@ -8,7 +8,6 @@ import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Set;
 
 /** Writes what other nodes have written into the tables. On the writer thread. */
 public final class Merges {
@@ -18,13 +17,21 @@ public final class Merges {
     private final LocalWrites local;
     private final Versions versions;
     private final OwnActor own;
+    private final HiddenRows hidden;
 
-    Merges(WriterConnection writer, ReplicatedTables catalog, LocalWrites local, Versions versions, OwnActor own) {
+    Merges(
+            WriterConnection writer,
+            ReplicatedTables catalog,
+            LocalWrites local,
+            Versions versions,
+            OwnActor own,
+            HiddenRows hidden) {
         this.writer = writer;
         this.catalog = catalog;
         this.local = local;
         this.versions = versions;
         this.own = own;
+        this.hidden = hidden;
     }
 
     /**
@@ -50,16 +57,12 @@ public final class Merges {
     /**
      * Merges complete versions, or all that is left of them, as nodes send them. Changes of tables and columns that
      * this database does not have are stored and merged when {@link SchemaChanges} adds them (rule A2); a row that
-     * exists again keeps nothing of its earlier life (rule D9). Uses no savepoint, for which SQLite would copy each
-     * page before it changes.
+     * exists again keeps nothing of its earlier life (rule D9); a row that does not fit is hidden (rule M16). Uses no
+     * savepoint, for which SQLite would copy each page before it changes.
      *
-     * @throws MergeException if a change is rejected; the transaction must be rolled back
+     * @throws MergeException if a change is invalid; the transaction must be rolled back
      */
     public MergeResult applyVersions(Connection connection, List<Change> changes) throws SQLException {
-        Set<String> contested = catalog.roles(writer.statements()).contested();
-        if (!contested.isEmpty() && changes.stream().anyMatch(change -> contested.contains(change.table()))) {
-            return parked(versions.last()).mergeContested(changes, contested);
-        }
         return apply(writer.statements(connection), changes, true, versions.last());
     }
 
@@ -106,12 +109,15 @@ public final class Merges {
         return new IncompleteRows(writer.statements(connection), catalog, writer.actors());
     }
 
-    ParkedRows parked(long ownVersion) {
+    ParkedRows parked() {
+        // M18 does not apply to changes that have been accepted before.
         return new ParkedRows(
                 writer.statements(),
                 catalog,
                 writer.actors(),
-                row -> atomically(writer.statements(), row, all -> apply(writer.statements(), all, true, ownVersion)));
+                hidden,
+                row -> atomically(
+                        writer.statements(), row, all -> apply(writer.statements(), all, true, Long.MAX_VALUE)));
     }
 
     private MergeResult atomically(PreparedStatements prepared, List<Change> changes, ParkedRows.Merge merge)
@@ -134,7 +140,7 @@ public final class Merges {
             throws SQLException {
         local.merging(true);
         try {
-            Merger merger = new Merger(prepared, catalog, writer.actors(), own.id(), ownVersion, whole);
+            Merger merger = new Merger(prepared, catalog, writer.actors(), hidden, own.id(), ownVersion, whole);
             for (Change change : changes) {
                 merger.apply(change);
             }

@@ -61,13 +61,8 @@ final class ParkedTombstones {
 
     /** Deletes what is parked of a row, up to a causal length. */
     void dropRow(String table, byte[] pk, long cl) throws SQLException {
-        String row = " WHERE tbl = ?1 AND pk = ?2";
-        for (String sql : List.of(
-                "DELETE FROM " + DeferredChanges.TABLE + row + " AND cl <= ?3",
-                "DELETE FROM " + ParkedRows.UNFIT + row + " AND NOT EXISTS (SELECT 1 FROM " + DeferredChanges.TABLE
-                        + row + " AND cl > ?3)")) {
-            statements.update(sql, table, pk, cl);
-        }
+        statements.update(
+                "DELETE FROM " + DeferredChanges.TABLE + " WHERE tbl = ? AND pk = ? AND cl <= ?", table, pk, cl);
     }
 
     private TombstoneBatch<List<Tombstone>> scan(Map<ActorId, Long> upTo, ScanPosition from, int records)

@@ -20,7 +20,8 @@ public final class Replica implements ConnectionSetup {
 
     private final WriterConnection writer = new WriterConnection();
     private final ReplicatedTables catalog = new ReplicatedTables();
-    private final LocalWrites local = new LocalWrites(catalog);
+    private final HiddenRows hidden = new HiddenRows(writer, catalog);
+    private final LocalWrites local = new LocalWrites(catalog, hidden);
     private final Versions versions = new Versions();
     private final OwnActor own;
     private final Recorder recorder;
@@ -51,8 +52,8 @@ public final class Replica implements ConnectionSetup {
     private Replica(Supplier<ActorId> newActor, boolean keepIdentity, boolean offline) {
         this.own = new OwnActor(writer, versions, newActor);
         this.recorder = new Recorder(writer, catalog, local, versions, own);
-        this.merges = new Merges(writer, catalog, local, versions, own);
-        this.schema = new SchemaChanges(writer, catalog, local, own, merges);
+        this.merges = new Merges(writer, catalog, local, versions, own, hidden);
+        this.schema = new SchemaChanges(writer, catalog, local, own, merges, hidden);
         this.keepIdentity = keepIdentity;
         this.offline = offline;
     }
@@ -79,6 +80,10 @@ public final class Replica implements ConnectionSetup {
 
     public SchemaChanges schema() {
         return schema;
+    }
+
+    public HiddenRows hidden() {
+        return hidden;
     }
 
     /** Returns the committed replicated tables. Any thread. */
@@ -130,6 +135,8 @@ public final class Replica implements ConnectionSetup {
         own.reload(connection);
         catalog.load(connection, own.number());
         versions.advance(Identity.lastVersion(connection));
+        hidden.changed();
+        hidden.publish();
     }
 
     /** Updates the state after a COMMIT. Called by {@link dev.corrosion.store.Database}. */
@@ -138,6 +145,7 @@ public final class Replica implements ConnectionSetup {
         versions.commit(); // whatever happens next, a version is used only once
         local.end();
         catalog.commit();
+        hidden.publish();
     }
 
     /** Updates the state after a ROLLBACK. Called by {@link dev.corrosion.store.Database}. */

@@ -82,12 +82,6 @@ final class ReplicatedTables {
                 .orElseThrow(() -> new CorrosionException("there is no replicated table " + id));
     }
 
-    /** Returns whether a replicated table has required columns. */
-    boolean hasRequiredColumns(String table) {
-        ReplicatedTable known = current.get(table);
-        return known != null && !known.required().isEmpty();
-    }
-
     /** Returns all tables as the running transaction sees them. */
     Collection<ReplicatedTable> current() {
         return current.values();

@@ -133,6 +133,25 @@ final class RowClock {
         return 0;
     }
 
+    /** Returns whether the row is one of the {@link HiddenRows}: it exists, but has no records here. */
+    boolean isHidden() {
+        return stored != null && stored.stamp() == null && stored.cl() % 2 == 1 && causalLength() == 0;
+    }
+
+    /** Returns the causal length, also of a hidden row. */
+    long life() {
+        return stored != null && isHidden() ? stored.cl() : causalLength();
+    }
+
+    /** Writes that the row is hidden: only its causal length stays. */
+    void hide() throws SQLException {
+        storeBase(new Base(causalLength(), 0, null));
+        deleteApart();
+        sentinel = null;
+        Arrays.fill(cells, null);
+        changed = false;
+    }
+
     @Nullable Stamp sentinel() {
         return sentinel;
     }
@@ -189,16 +208,20 @@ final class RowClock {
         storeBase(base);
         Map<Integer, Stamp> apart = apart(base);
         if (!storedApart.isEmpty() && !apart.keySet().containsAll(storedApart.keySet())) {
-            PreparedStatement delete = statements.get(clock.deleteCells);
-            SqlValues.bindAll(delete, 1, key);
-            delete.executeUpdate();
-            storedApart.clear();
+            deleteApart();
         }
         for (Map.Entry<Integer, Stamp> entry : apart.entrySet()) {
             if (!entry.getValue().equals(storedApart.put(entry.getKey(), entry.getValue()))) {
                 storeApart(entry.getKey(), entry.getValue());
             }
         }
+    }
+
+    private void deleteApart() throws SQLException {
+        PreparedStatement delete = statements.get(clock.deleteCells);
+        SqlValues.bindAll(delete, 1, key);
+        delete.executeUpdate();
+        storedApart.clear();
     }
 
     /**

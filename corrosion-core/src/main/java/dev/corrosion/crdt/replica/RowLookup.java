@@ -180,6 +180,7 @@ public final class RowLookup implements AutoCloseable {
 
     private Life withParked(String table, byte[] pk, Life inTable) throws SQLException {
         Life life = inTable;
+        boolean recorded = inTable.creation != null || !inTable.writers.isEmpty(); // a hidden row is not
         try (ResultSet row = query(
                 "SELECT " + ACTOR + ", version, cl, cid, cv, val FROM " + DeferredChanges.TABLE
                         + " r WHERE tbl = ? AND pk = ? ORDER BY cl, cid",
@@ -198,7 +199,7 @@ public final class RowLookup implements AutoCloseable {
                     life.writers.add(origin(row));
                     life.values.put(row.getString(4), SqlValues.read(row, 6));
                     life.colVersion = Math.max(life.colVersion, row.getLong(5));
-                    if (life != inTable && life.creation == null && row.getLong(5) == 1) {
+                    if ((life != inTable || !recorded) && life.creation == null && row.getLong(5) == 1) {
                         life.creation = origin(row);
                     }
                 }

@@ -6,6 +6,7 @@ import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.ValueOrder;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.SqlErrors;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +25,16 @@ import org.jspecify.annotations.Nullable;
  * all its cells; of two tombstones with the same length, the one of the larger actor is kept. An odd causal length
  * above that of the row revives it; remaining cells then lose to any of the new life. A cell is won by the higher
  * column version, then the larger value, then the larger actor.
+ *
+ * <p>A row that the table refuses becomes one of the {@link HiddenRows}. Each later merge begins with its stored changes.
  */
 final class RowMerge {
 
     private final PreparedStatements statements;
     private final Actors actors;
+    private final HiddenRows hidden;
     private final UserTable table;
+    private final byte[] pk;
     private final List<@Nullable Object> key;
     private final ClockTables clock;
     private final RowClock row;
@@ -39,6 +45,16 @@ final class RowMerge {
     private boolean create;
     private final Map<String, @Nullable Object> values = new LinkedHashMap<>();
     private boolean touched;
+    private boolean removed;
+
+    /** Stored changes of the row if it was hidden. */
+    private List<Change> taken = List.of();
+
+    /** Whether the row is hidden and a later life of it is incomplete, whose stored changes have replaced its own. */
+    private boolean superseded;
+
+    /** Latest life of the row that has a cell in a key column of this table (rule A3). */
+    private long lifeWithOtherKey;
 
     /**
      * @param whole see {@link Merger}
@@ -47,7 +63,9 @@ final class RowMerge {
     RowMerge(
             PreparedStatements statements,
             Actors actors,
+            HiddenRows hidden,
             UserTable table,
+            byte[] pk,
             List<@Nullable Object> key,
             boolean whole,
             boolean expected)
@@ -58,11 +76,23 @@ final class RowMerge {
         this.table = table;
         this.clock = table.clock();
         this.key = key;
+        this.hidden = hidden;
+        this.pk = pk;
         this.row = new RowClock(statements, clock, key, expected);
+        if (row.isHidden()) {
+            superseded = IncompleteRows.contains(statements, table.name(), pk);
+            taken = superseded ? List.of() : hidden.take(table, pk, row.life());
+            for (Change change : taken) {
+                apply(change);
+            }
+        }
     }
 
     /** Applies a change. Returns whether it had an effect worth forwarding. */
     boolean apply(Change change) throws SQLException {
+        if (superseded) {
+            return DeferredChanges.keep(statements, actors, change);
+        }
         long local = row.causalLength();
         if (change.cl() < local) {
             return false;
@@ -78,6 +108,11 @@ final class RowMerge {
             return true;
         }
         Integer id = clock.id(change.cid());
+        if (id == null && whole) {
+            apply(change.asSentinel());
+            lifeWithOtherKey = change.cl();
+            return DeferredChanges.keep(statements, actors, change);
+        }
         if (id == null) {
             throw new MergeException(
                     "the table " + table.name() + " has no column " + change.cid()
@@ -150,8 +185,8 @@ final class RowMerge {
 
     /** Returns the value in the table. The affinity of the column may have converted the written one. */
     private @Nullable Object stored(String column) throws SQLException {
-        if (values.containsKey(column)) {
-            write();
+        if (values.containsKey(column) && writeTable() != null) {
+            return values.get(column);
         }
         if (stored == null) {
             stored = readValues();
@@ -175,39 +210,135 @@ final class RowMerge {
 
     /** Returns whether records of this actor may be replaced. */
     boolean replaces(long actor) {
-        return row.isChanged() && row.hadRecordOf(actor);
+        return !taken.isEmpty() || (row.isChanged() && row.hadRecordOf(actor));
     }
 
     /**
-     * Writes the result. Returns whether the row was touched, now or by an earlier call: it changed, or one of its
-     * records now names another version.
+     * Writes the result. Returns whether the row was touched: it changed, or one of its records now names another
+     * version.
      */
     boolean write() throws SQLException {
         touched |= row.isChanged();
-        writeTable();
-        row.store();
+        String refusal = writeTable();
+        if (lifeWithOtherKey > 0 && lifeWithOtherKey == row.causalLength()) {
+            refusal = HiddenRows.OTHER_KEY;
+        }
+        if (refusal == null) {
+            row.store();
+        } else {
+            hide(refusal);
+        }
         return touched;
     }
 
-    private void writeTable() throws SQLException {
+    /** Returns the earlier changes of a row that {@link #write} has made visible. */
+    List<Change> revealed() {
+        return row.isHidden() ? List.of() : taken;
+    }
+
+    /** Returns whether {@link #write} has hidden a row that was visible. */
+    boolean hasVanished() {
+        return removed && row.isHidden();
+    }
+
+    /** Returns why the table refuses the row, whose values then stay in memory; null if it was written. */
+    private @Nullable String writeTable() throws SQLException {
         if (delete) {
-            PreparedStatement sql = statements.get(table.delete());
-            SqlValues.bindAll(sql, 1, key);
-            touched |= sql.executeUpdate() > 0;
+            deleteRow();
         }
-        if (create || !values.isEmpty()) {
-            PreparedStatement sql = statements.get(table.upsert(List.copyOf(values.keySet())));
-            int index = SqlValues.bindAll(sql, 1, key);
-            for (Object value : values.values()) {
-                SqlValues.bind(sql, index++, value);
-            }
-            touched |= sql.executeUpdate() > 0;
+        if (!create && values.isEmpty()) {
+            return null;
         }
-        if (delete || create || !values.isEmpty()) {
+        String refusal = upsert();
+        // SQLite checks the row that it would insert before it finds the present one, with defaults in the other
+        // columns.
+        if (refusal != null && addPresentValues()) {
+            refusal = upsert();
+        }
+        if (refusal == null) {
             stored = null;
+            create = false;
+            values.clear();
         }
+        return refusal;
+    }
+
+    private void deleteRow() throws SQLException {
+        PreparedStatement sql = statements.get(table.delete());
+        SqlValues.bindAll(sql, 1, key);
+        removed |= sql.executeUpdate() > 0;
+        touched |= removed;
+        stored = null;
         delete = false;
-        create = false;
-        values.clear();
+    }
+
+    private @Nullable String upsert() throws SQLException {
+        PreparedStatement sql = statements.get(table.upsert(List.copyOf(values.keySet())));
+        int index = SqlValues.bindAll(sql, 1, key);
+        for (Object value : values.values()) {
+            SqlValues.bind(sql, index++, value);
+        }
+        try {
+            touched |= sql.executeUpdate() > 0;
+            return null;
+        } catch (SQLException e) {
+            if (!whole || !SqlErrors.isCausedByRow(e)) {
+                throw e;
+            }
+            return SqlErrors.reason(e);
+        }
+    }
+
+    /** Adds the other values of the row in the table, and returns whether there are any. */
+    private boolean addPresentValues() throws SQLException {
+        Map<String, @Nullable Object> present = readValues();
+        present.keySet().removeAll(values.keySet());
+        values.putAll(present);
+        return !present.isEmpty();
+    }
+
+    /** M16: the whole row leaves the table, so that no reader sees a part of it or an outdated value. */
+    private void hide(String reason) throws SQLException {
+        addPresentValues();
+        if (row.causalLength() > 1 || !isImplied(row.sentinel())) {
+            keep(Change.SENTINEL, row.sentinel());
+        }
+        for (String column : table.columns()) {
+            keep(column, row.cell(Objects.requireNonNull(clock.id(column))));
+        }
+        deleteRow();
+        row.hide();
+        hidden.add(table.name(), pk, reason);
+    }
+
+    /** Returns whether a sentinel was made from a parked cell, which then stands for it. */
+    private boolean isImplied(@Nullable Stamp sentinel) throws SQLException {
+        if (sentinel == null) {
+            return false;
+        }
+        ActorId author = actors.actor(sentinel.actor());
+        return DeferredChanges.ofRow(statements, table.name(), pk).stream()
+                .anyMatch(cell -> cell.site().equals(author)
+                        && cell.dbVersion() == sentinel.version()
+                        && cell.seq() == sentinel.seq());
+    }
+
+    private void keep(String column, @Nullable Stamp stamp) throws SQLException {
+        if (stamp != null) {
+            DeferredChanges.keep(
+                    statements,
+                    actors,
+                    new Change(
+                            table.name(),
+                            pk,
+                            column,
+                            values.get(column),
+                            stamp.colVersion(),
+                            stamp.version(),
+                            actors.actor(stamp.actor()),
+                            row.causalLength(),
+                            stamp.seq(),
+                            stamp.ts().text()));
+        }
     }
 }

@@ -39,6 +39,9 @@ final class RowRepair {
      * @param to new content
      */
     void change(RowState from, RowState to) throws SQLException {
+        if (clock.isHidden()) {
+            throw new IllegalArgumentException("the row is hidden here");
+        }
         if (to.lives()) {
             revive(from, to);
         } else {

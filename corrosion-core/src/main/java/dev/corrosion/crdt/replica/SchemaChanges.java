@@ -4,6 +4,7 @@ import dev.corrosion.crdt.ReplicatedTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Set;
 
 /** Starts, updates and ends the replication of tables while the schema changes. On the writer thread. */
 public final class SchemaChanges {
@@ -13,14 +14,22 @@ public final class SchemaChanges {
     private final LocalWrites local;
     private final OwnActor own;
     private final Merges merges;
+    private final HiddenRows hidden;
     private boolean changingSchema;
 
-    SchemaChanges(WriterConnection writer, ReplicatedTables catalog, LocalWrites local, OwnActor own, Merges merges) {
+    SchemaChanges(
+            WriterConnection writer,
+            ReplicatedTables catalog,
+            LocalWrites local,
+            OwnActor own,
+            Merges merges,
+            HiddenRows hidden) {
         this.writer = writer;
         this.catalog = catalog;
         this.local = local;
         this.own = own;
         this.merges = merges;
+        this.hidden = hidden;
     }
 
     /**
@@ -75,6 +84,7 @@ public final class SchemaChanges {
         own.noteVersion();
         writer.statements(connection).close();
         catalog.remove(connection, table);
+        hidden.removeAll(table);
         finishSchema(connection);
     }
 
@@ -83,10 +93,34 @@ public final class SchemaChanges {
         return catalog.committed();
     }
 
+    /** Returns whether a table is replicated in the running transaction. */
+    public boolean isReplicated(String table) {
+        return catalog.writable(writer.statements(), table) != null;
+    }
+
     /** Returns the way between the tables and the changes that are stored beside them. */
     public ParkedRows parked() {
-        // M18 does not apply to changes that have been accepted before.
-        return merges.parked(Long.MAX_VALUE);
+        return merges.parked();
+    }
+
+    /**
+     * Tries the hidden rows of all tables again. An index or trigger that refused them may be gone, or an earlier version of
+     * Corrosion may have written the file.
+     */
+    public void retryHidden() throws SQLException {
+        for (String table : hidden.takeDoubtful()) {
+            if (isReplicated(table)) {
+                parked().restore(catalog.get(table));
+            } else {
+                hidden.removeAll(table);
+            }
+        }
+    }
+
+    /** Sets the tables in which hidden rows are expected, see {@link dev.corrosion.crdt.HiddenTable#tolerated}. */
+    public void tolerateHidden(Set<String> tables) throws SQLException {
+        roles().tolerate(tables);
+        hidden.changed();
     }
 
     /** Returns the roles of the tables, valid until the schema changes. */

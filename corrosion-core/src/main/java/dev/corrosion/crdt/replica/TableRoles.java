@@ -12,11 +12,11 @@ public final class TableRoles {
     /** Begins the key of a table that the node keeps for others, so that any new declaration removes the mark. */
     public static final String KEPT_KEY = "CONSTRAINT " + InternalTables.PREFIX + "kept PRIMARY KEY";
 
-    private static final String CONTESTED = "contested ";
+    private static final String TOLERANT = "tolerant ";
 
     private final PreparedStatements statements;
     private final Set<String> kept;
-    private Set<String> contested;
+    private Set<String> tolerant;
 
     TableRoles(PreparedStatements statements) throws SQLException {
         this.statements = statements;
@@ -24,8 +24,8 @@ public final class TableRoles {
         this.kept = names(
                 "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB 'corrosion_*' AND instr(sql, '"
                         + KEPT_KEY + "')");
-        this.contested = names("SELECT substr(name, " + (CONTESTED.length() + 1)
-                + ") FROM __corrosion_meta WHERE name GLOB '" + CONTESTED + "*'");
+        this.tolerant = names("SELECT substr(name, " + (TOLERANT.length() + 1)
+                + ") FROM __corrosion_meta WHERE name GLOB '" + TOLERANT + "*'");
     }
 
     private Set<String> names(String sql) throws SQLException {
@@ -45,19 +45,19 @@ public final class TableRoles {
         }
     }
 
-    Set<String> contested() {
-        return contested;
+    boolean tolerates(String table) {
+        return tolerant.contains(table);
     }
 
-    /** Sets the tables in which one application may write rows that another refuses (rule A3). */
-    public void contested(Set<String> tables) throws SQLException {
-        if (tables.equals(contested)) {
+    /** See {@link SchemaChanges#tolerateHidden}. */
+    void tolerate(Set<String> tables) throws SQLException {
+        if (tables.equals(tolerant)) {
             return;
         }
-        statements.update("DELETE FROM __corrosion_meta WHERE name GLOB '" + CONTESTED + "*'");
-        contested = new TreeSet<>(tables);
-        for (String table : contested) {
-            statements.update("INSERT INTO __corrosion_meta VALUES (?, 0)", CONTESTED + table);
+        statements.update("DELETE FROM __corrosion_meta WHERE name GLOB '" + TOLERANT + "*'");
+        tolerant = new TreeSet<>(tables);
+        for (String table : tolerant) {
+            statements.update("INSERT INTO __corrosion_meta VALUES (?, 0)", TOLERANT + table);
         }
     }
 }

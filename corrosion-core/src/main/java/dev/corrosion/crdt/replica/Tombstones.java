@@ -259,15 +259,15 @@ public final class Tombstones {
             int cells = clock.width();
             int ahead = cells > 0 ? 1 : 0;
             long birth = birth(connection, table.name());
-            String below = " WHERE cl % 2 = 1 AND cl < " + birth;
+            String below = " WHERE cl % 2 = 1 AND cl < " + birth + " AND NOT (" + clock.isHidden() + ")";
             // W4: the row keeps the time of its last write.
             String time =
                     "(SELECT coalesce(max(cv), 1) FROM (SELECT r.cv AS cv UNION ALL SELECT c.cv FROM " + clock.cells()
                             + " c WHERE " + clock.sameKeys("c.", "r.") + ") WHERE cv >= " + Stamp.MIN_TIME + ")";
             statements.update("UPDATE " + clock.rows() + " AS r SET cv = " + time + below);
             statements.update("DELETE FROM " + clock.cells() + " WHERE (" + clock.keys() + ") IN (SELECT "
-                    + clock.keys() + " FROM " + clock.rows() + below + ")");
-            statements.update("UPDATE " + clock.rows() + " SET cl = " + birth + ", n = " + cells + ", cv = "
+                    + clock.keys() + " FROM " + clock.rows() + " r" + below + ")");
+            statements.update("UPDATE " + clock.rows() + " AS r SET cl = " + birth + ", n = " + cells + ", cv = "
                     + (cells == 0 ? "NULL" : "cv") + ", actor = " + self + ", version = " + Triggers.VERSION
                     + "(), seq = " + Triggers.SEQ + "(" + table.id() + ", " + (Math.max(cells, 1) + ahead)
                     + ") + " + ahead + ", ts = " + Triggers.TS + "()" + below);

@@ -52,6 +52,9 @@ final class Triggers {
     /** SQL function that returns the start of the running transaction, in microseconds since 1970. */
     static final String NOW = InternalTables.PREFIX + "now";
 
+    /** SQL function that notes that a hidden row is replaced, and packs its key, which the arguments are. */
+    static final String REPLACED = InternalTables.PREFIX + "replaced";
+
     /** Number of columns up to which each has its own trigger. */
     static final int MAX_UPDATE_TRIGGERS = 32;
 
@@ -83,6 +86,12 @@ final class Triggers {
         Map<String, String> all = new LinkedHashMap<>();
         List<String> texts = WrittenText.columns(table);
         triggers.add(all, "insert", "AFTER INSERT", recording(table, texts, WrittenText.ALL), triggers.onInsert());
+        triggers.add(
+                all,
+                "hidden",
+                "BEFORE INSERT",
+                triggers.isHidden() + " AND " + RECORDING + "()",
+                triggers.onHiddenKey());
         triggers.add(all, "delete", "AFTER DELETE", RECORDING_WITHOUT_TEXT, triggers.onDelete());
         boolean wide = table.columns().size() > MAX_UPDATE_TRIGGERS && !triggers.timed;
         if (wide) {
@@ -155,6 +164,31 @@ final class Triggers {
                 + (cells == 0 ? "NULL" : "1") + ", " + self + ", " + VERSION + "(), " + first + ", " + TS + "())"
                 + " ON CONFLICT DO UPDATE SET cl = " + nextLife() + ", n = excluded.n, cv = excluded.cv,"
                 + " actor = excluded.actor, version = excluded.version, seq = " + again + ", ts = excluded.ts; ";
+    }
+
+    private String isHidden() {
+        return "EXISTS (SELECT 1" + fromNewRow() + " AND " + clock.isHidden() + ")";
+    }
+
+    private String fromNewRow() {
+        return " FROM " + clock.rows() + " r WHERE " + clock.sameKey("r.", "NEW.");
+    }
+
+    /**
+     * L22: a hidden row has its key, so only INSERT OR REPLACE gets it, and begins a new life. That clause overrides OR IGNORE here,
+     * which tells it from other inserts.
+     */
+    private String onHiddenKey() {
+        return "INSERT OR IGNORE INTO " + clock.rows() + " SELECT *" + fromNewRow() + "; "
+                + refuse(hiddenKeyMessage(), "changes() = 0")
+                + "DELETE FROM " + HiddenRows.TABLE + " WHERE tbl = " + literal(table.name()) + " AND pk = (SELECT "
+                + REPLACED + "(" + clock.keys("r.") + ")" + fromNewRow() + "); ";
+    }
+
+    private String hiddenKeyMessage() {
+        return "a hidden row of " + table.name()
+                + " has this key; it does not fit the table on this node. Correct it on"
+                + " a node that shows it, or overwrite it with INSERT OR REPLACE";
     }
 
     /**
@@ -235,7 +269,7 @@ final class Triggers {
         String row = clock.rows();
         String isOld = clock.sameKey("", "OLD.");
         String isNew = clock.sameKey("r.", "NEW.");
-        StringBuilder body = new StringBuilder(refuseUnfitKey());
+        StringBuilder body = new StringBuilder(refuseUnfitKey() + refuse(hiddenKeyMessage(), isHidden()));
         // One seq for the deletion, one for the new life, then one per column, whether or not it has a record.
         body.append(insertRow())
                 .append("SELECT " + key("NEW") + ", " + birth + ", o.n, " + next("o.cv") + ", " + self + ", " + VERSION

@@ -1,5 +1,6 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.Sql;
 import dev.corrosion.sql.SqlNames;
@@ -50,8 +51,9 @@ final class UserTable {
         return table.columns();
     }
 
-    List<String> required() {
-        return table.required();
+    /** Returns whether a change is about the row itself, or names a column of this table. */
+    boolean knows(Change change) {
+        return change.isSentinel() || clock.id(change.cid()) != null || key().contains(change.cid());
     }
 
     ClockTables clock() {
@@ -95,8 +97,9 @@ final class UserTable {
         String isRow = IntStream.range(0, table.key().size())
                 .mapToObj(i -> SqlNames.quote(table.key().get(i)) + " = ?" + (i + 1))
                 .collect(Collectors.joining(" AND ", " FROM " + SqlNames.quote(table.name()) + " WHERE ", ")"));
-        // The alias keeps a table named "excluded" from hiding the row of that name.
-        StringBuilder sql = new StringBuilder("INSERT INTO ")
+        // The alias keeps a table named "excluded" from hiding the row of that name. OR ABORT overrides the ON
+        // CONFLICT clauses of the table, which would drop the row, change a value or end the transaction.
+        StringBuilder sql = new StringBuilder("INSERT OR ABORT INTO ")
                 .append(SqlNames.quote(table.name()))
                 .append(" AS present (")
                 .append(Sql.names(table.key()));

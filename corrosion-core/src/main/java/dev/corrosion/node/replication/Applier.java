@@ -45,8 +45,8 @@ public final class Applier {
 
     /** Notified after each commit, on the writer thread. */
     public interface Listener {
-        /** These versions have been applied and have changed these user tables. */
-        void applied(Map<ActorId, List<VersionRange>> versions, Set<String> tables);
+        /** These versions have been applied. They have changed these user tables, and hidden visible rows in some. */
+        void applied(Map<ActorId, List<VersionRange>> versions, Set<String> tables, Set<String> hiding);
 
         /** A peer has versions that this node lacks and that no broadcast will bring. */
         void versionsMissing(ActorId peer);
@@ -189,7 +189,7 @@ public final class Applier {
         counters.versionsOutOfOrder.add(Math.max(done.outOfOrder, Math.min(done.versions, done.incomplete.added())));
         counters.changesApplied.add(done.changes);
         measure(done.authored);
-        listener.applied(done.applied, done.tables);
+        listener.applied(done.applied, done.tables, done.hiding);
         outcome.lacking.addAll(holdBack.requests(done));
         outcome.lacking.forEach(listener::versionsMissing);
         outcome.senders.forEach((actor, peer) -> {
@@ -202,7 +202,7 @@ public final class Applier {
         }
     }
 
-    /** Records a version that does not fit this database. It stays a gap and is requested again later. */
+    /** Records an invalid version. It stays a gap and is requested again later. */
     private void rejected(VersionId id, MergeException reason) {
         counters.versionsRejected.increment();
         if (rejections.add(id.actor(), id.version(), String.valueOf(reason.getMessage()))) {
@@ -221,7 +221,7 @@ public final class Applier {
 
     /** Reads what depends on the content of the database, after it was replaced. Writer thread. */
     public void contentReplaced() throws SQLException {
-        rejections.clear(); // they may fit the new content
+        rejections.clear(); // the new content may have them
         holdBack.dropFetched();
         status.update(holdBack);
         status.update(HoldBackStatus.Incomplete.read(replica.statements()));
@@ -231,7 +231,7 @@ public final class Applier {
         return status;
     }
 
-    /** Returns the versions of an actor that do not fit the schema. */
+    /** Returns the versions of an actor that were rejected as invalid. */
     public RangeSet rejected(ActorId actor) {
         return rejections.of(actor);
     }

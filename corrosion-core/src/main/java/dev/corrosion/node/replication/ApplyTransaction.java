@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Timing;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
+import dev.corrosion.crdt.MergeResult;
 import dev.corrosion.crdt.replica.IncompleteRow;
 import dev.corrosion.crdt.replica.IncompleteRows;
 import dev.corrosion.crdt.replica.IncompleteRows.Evidence;
@@ -27,6 +28,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +53,10 @@ final class ApplyTransaction implements HoldBackQueue.Target {
     final IncompleteRows incomplete;
     final Set<String> tables = new HashSet<>();
 
-    /** Versions that were applied, or of which incomplete rows have become visible. */
+    /** Tables in which a visible row was hidden. */
+    final Set<String> hiding = new TreeSet<>();
+
+    /** Versions that were applied, or of which incomplete or hidden rows have become visible. */
     final Map<ActorId, List<VersionRange>> applied = new LinkedHashMap<>();
 
     final Map<VersionId, MergeException> rejected = new LinkedHashMap<>();
@@ -69,7 +74,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
     private final boolean savepoints;
     private final Set<VersionId> revealed = new LinkedHashSet<>();
 
-    /** @param savepoints whether a version that does not fit is left out; otherwise it fails the transaction */
+    /** @param savepoints whether an invalid version is left out; otherwise it fails the transaction */
     ApplyTransaction(
             Connection connection,
             Merges merges,
@@ -129,7 +134,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
         VersionPart part = version.part;
 
         if (part != null) {
-            // With savepoints, a version on which the evidence rests may turn out not to fit.
+            // With savepoints, a version on which the evidence rests may turn out to be invalid.
             if (update.of(version.actor).contains(part.version())
                     || !merge(part, savepoints ? version.evidence() : evidence)) {
                 return;
@@ -151,7 +156,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
                 && PartialVersions.exist(statements);
     }
 
-    /** Returns whether the version fits. */
+    /** Returns whether the version is valid. */
     private boolean merge(VersionPart part, Evidence evidence) throws SQLException {
         if (!part.isWhole() && !PartialVersions.isWhole(connection, part.actor(), part.version())) {
             return false; // another copy of it was rejected
@@ -167,11 +172,18 @@ final class ApplyTransaction implements HoldBackQueue.Target {
 
     private void mergePart(VersionPart part, Evidence evidence) throws SQLException {
         List<Change> whole = incomplete.admit(part.changes(), evidence);
-        tables.addAll(merges.applyVersions(connection, whole).tables());
+        mergeChanges(whole);
         changes += part.changes().size();
         if (incomplete.hasChanged()) {
             noteRevealed(whole);
         }
+    }
+
+    private void mergeChanges(List<Change> admitted) throws SQLException {
+        MergeResult result = merges.applyVersions(connection, admitted);
+        tables.addAll(result.tables());
+        hiding.addAll(result.hiding());
+        noteRevealed(result.revealed());
     }
 
     /** Merges the incomplete rows that have turned out to be whole. */
@@ -181,7 +193,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
             boolean confirmed = checked.whole().get(i);
             MergeException failure = attempt(() -> {
                 List<Change> stored = incomplete.release(row, confirmed);
-                tables.addAll(merges.applyVersions(connection, stored).tables());
+                mergeChanges(stored);
                 noteRevealed(stored);
             });
             if (failure != null) {

@@ -69,7 +69,7 @@ final class HoldBackQueue {
         /** Returns the versions of an actor that are applied, including those of this transaction. */
         ActorVersions applied(ActorId actor);
 
-        /** Returns the versions of an actor that do not fit this database. Nothing waits for them. */
+        /** Returns the versions of an actor that were rejected as invalid. Nothing waits for them. */
         RangeSet rejected(ActorId actor);
 
         /** Returns whether a pushed version updates a row whose insert is missing. */

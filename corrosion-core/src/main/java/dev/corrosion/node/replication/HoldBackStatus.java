@@ -127,8 +127,7 @@ public final class HoldBackStatus {
         if (rows.count() > 0) {
             lines.add(rows.count() + " rows of " + String.join(", ", rows.tables())
                     + " are incomplete and not visible: some"
-                    + " of their values have not arrived. If the node that wrote them is lost, insert the rows again."
-                    + " If its schema lacks a NOT NULL column of this one, set that column there, or delete the rows");
+                    + " of their values have not arrived. If the node that wrote them is lost, insert the rows again");
         }
         return lines;
     }

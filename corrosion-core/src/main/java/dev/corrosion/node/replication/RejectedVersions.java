@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Received versions that do not fit this database, usually because of another schema. They stay gaps, but are not
+ * Received versions that no correct node sends, such as with a malformed key (rules M15, M18). They stay gaps, but are not
  * requested again with every message. Thread-safe.
  */
 final class RejectedVersions {

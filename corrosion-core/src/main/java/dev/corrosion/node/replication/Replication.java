@@ -169,8 +169,8 @@ public final class Replication {
     private final class ApplierListener implements Applier.Listener {
 
         @Override
-        public void applied(Map<ActorId, List<VersionRange>> versions, Set<String> tables) {
-            subscriptions.committed(Commit.applied(versions, tables));
+        public void applied(Map<ActorId, List<VersionRange>> versions, Set<String> tables, Set<String> hiding) {
+            subscriptions.committed(Commit.applied(versions, tables, hiding));
         }
 
         @Override

@@ -10,7 +10,7 @@ import java.util.Set;
 public record OutdatedListener(Runnable onOutdated) implements Applier.Listener {
 
     @Override
-    public void applied(Map<ActorId, List<VersionRange>> versions, Set<String> tables) {}
+    public void applied(Map<ActorId, List<VersionRange>> versions, Set<String> tables, Set<String> hiding) {}
 
     @Override
     public void versionsMissing(ActorId peer) {}

@@ -1,0 +1,189 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.HiddenTable;
+import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.store.PreparedStatements;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rows that do not fit their table on this node (rules A3, M16). All changes of such a row are in {@link DeferredChanges}, so
+ * they are passed on like others. Its clock keeps only the causal length ({@link RowClock#isHidden}), and a table of its own lists
+ * the rows with the reason. On the writer thread.
+ */
+public final class HiddenRows {
+
+    private static final Logger log = LoggerFactory.getLogger(HiddenRows.class);
+
+    static final String TABLE = InternalTables.PREFIX + "hidden";
+
+    static final String CREATE = "CREATE TABLE IF NOT EXISTS " + TABLE
+            + " (tbl TEXT NOT NULL, pk BLOB NOT NULL, reason TEXT NOT NULL, PRIMARY KEY (tbl, pk)) WITHOUT ROWID";
+
+    static final String OTHER_KEY = "their writer has another primary key";
+
+    /** Earlier versions create this table whenever they open the file, and do not maintain {@link #TABLE}. */
+    private static final String EARLIER = InternalTables.PREFIX + "unfit";
+
+    /** Rows of a table whose reasons are reported. */
+    private static final int MAX_SAMPLED = 1000;
+
+    /** Reasons and keys that are reported for a table. */
+    private static final int MAX_NAMED = 3;
+
+    /** Length of a reason or key that is reported. */
+    private static final int MAX_TEXT = 200;
+
+    private final WriterConnection writer;
+    private final ReplicatedTables catalog;
+
+    private boolean changed;
+    private volatile List<HiddenTable> committed = List.of();
+
+    HiddenRows(WriterConnection writer, ReplicatedTables catalog) {
+        this.writer = writer;
+        this.catalog = catalog;
+    }
+
+    /** Returns the tables that hide rows, as of the last commit. Any thread. */
+    public List<HiddenTable> tables() {
+        return committed;
+    }
+
+    /** Returns the stored changes of a row; on any connection. */
+    public static List<Change> changes(Connection connection, String table, byte[] pk) throws SQLException {
+        try (PreparedStatements statements = new PreparedStatements(connection)) {
+            return DeferredChanges.ofRow(statements, table, pk);
+        }
+    }
+
+    /** Stores a change whose key the table cannot hold (rule A3). Returns whether it won over what was stored. */
+    boolean keepWithOtherKey(Change change) throws SQLException {
+        PreparedStatements statements = writer.statements();
+        if (!DeferredChanges.keep(statements, writer.actors(), change)) {
+            return false;
+        }
+        if (change.cl() % 2 == 1) {
+            add(change.table(), change.pk(), OTHER_KEY);
+        } else {
+            remove(change.table(), change.pk());
+        }
+        return true;
+    }
+
+    /** Removes and returns the changes of a hidden row, except those of unknown columns. The sentinel is the first. */
+    List<Change> take(UserTable table, byte[] pk, long cl) throws SQLException {
+        List<Change> taken = new ArrayList<>();
+        for (Change change : DeferredChanges.ofRow(writer.statements(), table.name(), pk)) {
+            if (table.knows(change)) {
+                DeferredChanges.remove(writer.statements(), change);
+                taken.add(change);
+            }
+        }
+        taken.removeIf(change -> change.cl() < cl);
+        taken.sort(Comparator.comparing(change -> !change.isSentinel()));
+        remove(table.name(), pk);
+        return taken;
+    }
+
+    void add(String table, byte[] pk, String reason) throws SQLException {
+        update("INSERT OR REPLACE INTO " + TABLE + " VALUES (?, ?, ?)", table, pk, shortened(reason));
+    }
+
+    void remove(String table, byte[] pk) throws SQLException {
+        update("DELETE FROM " + TABLE + " WHERE tbl = ? AND pk = ?", table, pk);
+    }
+
+    void removeAll(String table) throws SQLException {
+        update("DELETE FROM " + TABLE + " WHERE tbl = ?", table);
+    }
+
+    private void update(String sql, Object... parameters) throws SQLException {
+        changed |= writer.statements().update(sql, parameters) > 0;
+    }
+
+    /** Returns the tables whose parked rows are to be tried again after a start or a change of the schema. */
+    Set<String> takeDoubtful() throws SQLException {
+        PreparedStatements statements = writer.statements();
+        changed = true;
+        boolean earlier = statements.exists("SELECT 1 FROM sqlite_schema WHERE name = ?", EARLIER);
+        Set<String> tables = new TreeSet<>(statements.list(
+                "SELECT DISTINCT tbl FROM " + TABLE + (earlier ? " UNION SELECT tbl FROM " + EARLIER : ""),
+                row -> row.getString(1)));
+        if (earlier) {
+            statements.update("DROP TABLE " + EARLIER);
+        }
+        return tables;
+    }
+
+    /** Notes that the list or the roles of the tables have been changed by other means. */
+    void changed() {
+        changed = true;
+    }
+
+    /** Reads the tables again if they may have changed. After a commit, before anybody hears of its versions. */
+    void publish() {
+        if (!changed) {
+            return;
+        }
+        try {
+            List<HiddenTable> tables = new ArrayList<>();
+            for (String table : writer.statements()
+                    .list("SELECT DISTINCT tbl FROM " + TABLE + " ORDER BY tbl", row -> row.getString(1))) {
+                tables.add(read(table));
+            }
+            tables.stream()
+                    .filter(table ->
+                            committed.stream().noneMatch(known -> known.name().equals(table.name())))
+                    .forEach(table -> log.warn("Rows are hidden: {}", table.describe()));
+            committed = List.copyOf(tables);
+            changed = false;
+        } catch (SQLException e) {
+            log.warn("Failed to count the hidden rows; the next commit tries again: {}", e.toString());
+        }
+    }
+
+    private HiddenTable read(String table) throws SQLException {
+        PreparedStatements statements = writer.statements();
+        String from = " FROM " + TABLE + " WHERE tbl = ?";
+        return new HiddenTable(
+                table,
+                Objects.requireNonNull(statements.number("SELECT count(*)" + from, table)),
+                statements.list(
+                        "SELECT DISTINCT reason FROM (SELECT reason" + from + " LIMIT " + MAX_SAMPLED + ") LIMIT "
+                                + MAX_NAMED,
+                        row -> row.getString(1),
+                        table),
+                statements.list("SELECT pk" + from + " LIMIT " + MAX_NAMED, row -> key(row.getBytes(1)), table),
+                catalog.roles(statements).tolerates(table));
+    }
+
+    private static String key(byte[] pk) {
+        try {
+            return shortened(PackedKey.unpack(pk).stream()
+                    .map(part -> part instanceof byte[] bytes
+                            ? "x'" + HexFormat.of().formatHex(bytes) + "'"
+                            : String.valueOf(part))
+                    .collect(Collectors.joining(", ", "(", ")")));
+        } catch (IllegalArgumentException e) {
+            return "a malformed key";
+        }
+    }
+
+    private static String shortened(String text) {
+        return text.codePointCount(0, text.length()) > MAX_TEXT
+                ? text.substring(0, text.offsetByCodePoints(0, MAX_TEXT)) + "..."
+                : text;
+    }
+}

@@ -1,0 +1,257 @@
+package dev.corrosion.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.corrosion.NodeMetric;
+import dev.corrosion.Row;
+import dev.corrosion.Statement;
+import dev.corrosion.node.SimulatedNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rows that do not fit the table of a node (rules M16, L22). */
+@ExtendWith(LogsDisabled.class)
+class HiddenRowsTest {
+
+    private static final String NARROW = "CREATE TABLE orders (id INTEGER PRIMARY KEY, note TEXT,"
+            + " state TEXT NOT NULL DEFAULT 'new' CHECK (state IN ('new', 'paid')));";
+
+    private static final String WIDE = NARROW.replace("'paid'", "'paid', 'refunded'")
+            + "CREATE TABLE refunds (id INTEGER PRIMARY KEY, cents INTEGER);";
+
+    private final ScriptedCluster cluster;
+    private final World world;
+    private final Machine a;
+    private final Machine b;
+    private final Machine c;
+
+    HiddenRowsTest(@TempDir Path directory) {
+        cluster = new ScriptedCluster(directory, Duration.ofSeconds(5));
+        world = cluster.world;
+        a = cluster.a;
+        b = cluster.b;
+        c = cluster.c;
+    }
+
+    @AfterEach
+    void close() {
+        try {
+            new NoDivergence().check(world);
+            assertThat(world.running())
+                    .allSatisfy(process -> assertThat(process.node().status().counters())
+                            .containsEntry("corrosion.versions.rejected", 0L));
+        } finally {
+            cluster.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rollbackToANarrowerCheckLosesNothing(boolean volumes) {
+        cluster.start(WIDE, a, b);
+        for (int id = 1; id <= 20; id++) {
+            transaction(
+                    a,
+                    "INSERT INTO orders VALUES (" + id + ", 'n', '" + (id > 15 ? "refunded" : "paid") + "')",
+                    "INSERT INTO refunds SELECT id, 100 FROM orders WHERE state = 'refunded' AND id = " + id);
+        }
+        world.run(Duration.ofSeconds(5));
+
+        rollOut(NARROW, volumes);
+        cluster.assertEverywhere("SELECT count(*) FROM orders UNION ALL SELECT count(*) FROM refunds", "[15]", "[5]");
+        assertHides(a, "orders hides 5 rows", "CHECK constraint failed: state IN ('new', 'paid')", "such as (16)");
+        assertThat(hidden(b)).isEqualTo(5);
+
+        rollOut(WIDE, volumes);
+        cluster.assertEverywhere("SELECT count(*) FROM orders UNION ALL SELECT count(*) FROM refunds", "[20]", "[5]");
+        assertHidesNothing(a);
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource(delimiter = '|', textBlock = """
+            v ANY CHECK (v <> 'bad')) STRICT                   | 1 | CHECK constraint failed
+            v ANY, w TEXT NOT NULL) STRICT                     | 3 | NOT NULL constraint failed: t.w
+            v ANY NOT NULL) STRICT                             | 1 | NOT NULL constraint failed: t.v
+            v ANY NOT NULL ON CONFLICT IGNORE) STRICT          | 1 | NOT NULL constraint failed: t.v
+            v ANY NOT NULL ON CONFLICT ROLLBACK) STRICT        | 1 | NOT NULL constraint failed: t.v
+            v INTEGER) STRICT                                  | 1 | cannot store TEXT value in INTEGER column
+            v ANY, g ANY AS (v) NOT NULL, w TEXT) STRICT       | 1 | NOT NULL constraint failed: t.g
+            v ANY, g ANY AS (v ->> '$') STORED) STRICT         | 1 | malformed JSON
+            v ANY) STRICT; CREATE INDEX i ON t (v ->> '$')     | 1 | malformed JSON
+            """)
+    void schemaHasOneOutcomeWithAndWithoutAVolume(String columns, int hidden, String reason) {
+        String loose = "CREATE TABLE t (k INTEGER PRIMARY KEY, v ANY) STRICT; CREATE INDEX t_v ON t (v);";
+        String tight = "CREATE TABLE t (k INTEGER PRIMARY KEY, " + columns + "; CREATE INDEX t_v ON t (v);";
+        cluster.start(loose, a, b);
+        cluster.write(a, "INSERT INTO t VALUES (1, 1), (2, 'bad'), (3, NULL)");
+
+        b.allowDestructive = columns.startsWith("v INTEGER");
+        cluster.start(tight, b, c);
+
+        for (Machine machine : List.of(b, c)) {
+            assertThat(node(machine).query("SELECT * FROM t INDEXED BY t_v")).hasSize(3 - hidden);
+            assertHides(machine, "t hides " + hidden + " row", reason);
+        }
+        cluster.stop(a);
+        a.wipe();
+        cluster.start(loose, a, b);
+        cluster.stop(c);
+        cluster.assertEverywhere("SELECT * FROM t", "[1, 1]", "[2, bad]", "[3, null]");
+    }
+
+    @Test
+    void updateHidesTheWholeRowUntilALaterOneMakesItFit() {
+        cluster.start(WIDE, a);
+        cluster.start(NARROW, b);
+        AtomicReference<List<Row>> seen = new AtomicReference<>();
+        node(b).live(Statement.of("SELECT id, note FROM orders"))
+                .onErrorComplete()
+                .subscribe(seen::set);
+        cluster.write(b, "INSERT INTO orders VALUES (1, 'one', 'paid'), (2, 'two', 'paid')");
+
+        cluster.write(a, "UPDATE orders SET state = iif(id = 1, 'refunded', 'new')");
+        assertThat(rows(b)).containsExactly("[2, two, new]");
+        assertThat(seen.get()).hasSize(1);
+
+        cluster.write(a, "UPDATE orders SET note = 'later' WHERE id = 1");
+        assertThat(rows(b)).containsExactly("[2, two, new]");
+
+        cluster.write(a, "UPDATE orders SET state = 'paid' WHERE id = 1");
+        assertThat(rows(b)).containsExactly("[1, later, paid]", "[2, two, new]");
+        assertThat(seen.get()).map(row -> row.get(1)).containsExactlyInAnyOrder("later", "two");
+        assertHidesNothing(b);
+    }
+
+    @Test
+    @Tag("long")
+    void hiddenRowsAreVerifiedDeletedAndCollected() {
+        String more = " note TEXT, rate REAL DEFAULT 1, code TEXT DEFAULT 7, n INT DEFAULT '2', mode DEFAULT auto,";
+        cluster.start(WIDE.replace(" note TEXT,", more), a);
+        cluster.start(NARROW.replace(" note TEXT,", more), b);
+        cluster.start(WIDE, c);
+        cluster.write(c, "INSERT INTO orders VALUES (1, 'one', 'refunded'), (2, '2', 'refunded')");
+        cluster.write(a, "DELETE FROM orders WHERE id = 1");
+        cluster.passRetention();
+
+        assertThat(hidden(b)).isEqualTo(1);
+        assertThat(cluster.tombstones(b)).isZero();
+        assertThat(node(b).status().counters().get("corrosion.verify.rows")).isPositive();
+
+        cluster.start(WIDE, b);
+        cluster.assertEverywhere("SELECT id, note, state FROM orders", "[2, 2, refunded]");
+    }
+
+    @Test
+    void onlyReplaceTakesTheKeyOfAHiddenRow() {
+        cluster.start(WIDE, a);
+        cluster.start(NARROW, b);
+        cluster.write(a, "INSERT INTO orders VALUES (1, 'one', 'refunded'), (2, 'two', 'new')");
+
+        for (String sql : List.of(
+                "INSERT INTO orders VALUES (1, 'a', 'new')",
+                "INSERT OR IGNORE INTO orders VALUES ('1', 'a', 'new')",
+                "INSERT INTO orders VALUES (1, 'a', 'new') ON CONFLICT DO UPDATE SET note = 'a'",
+                "UPDATE orders SET id = 1")) {
+            assertThatThrownBy(() -> world.write(b, sql)).hasMessageContaining("a hidden row of orders has this key");
+        }
+        cluster.write(b, "INSERT OR REPLACE INTO orders VALUES (1, 'a', 'new')");
+
+        cluster.assertEverywhere("SELECT * FROM orders", "[1, a, new]", "[2, two, new]");
+        assertHidesNothing(b);
+    }
+
+    @Test
+    void concurrentWritesThatFitOnlyApartHideTheRowEverywhere() {
+        cluster.start("CREATE TABLE t (k TEXT PRIMARY KEY, x INT, y INT, s AS (x + y) NOT NULL CHECK (s < 10));", a, b);
+        cluster.write(a, "INSERT INTO t VALUES ('k', 1, 1), ('l', 1, 1)");
+        world.cutOff(b);
+        cluster.write(a, "UPDATE t SET x = 6");
+        cluster.write(b, "UPDATE t SET y = 6 WHERE k = 'k'");
+        world.links.heal();
+        world.run(Duration.ofSeconds(5));
+        cluster.assertEverywhere("SELECT * FROM t", "[l, 6, 1, 7]");
+        assertHides(a, "t hides 1 row", "s < 10", "(k)");
+
+        cluster.write(b, "INSERT OR REPLACE INTO t VALUES ('k', 2, 2)");
+
+        cluster.assertEverywhere("SELECT * FROM t", "[k, 2, 2, 4]", "[l, 6, 1, 7]");
+        assertHidesNothing(a);
+    }
+
+    @Test
+    @Tag("long")
+    void snapshotHandsHiddenRowsOn() {
+        cluster.start(WIDE, a, b);
+        cluster.write(a, "INSERT INTO orders VALUES (1, 'one', 'refunded'), (2, 'two', 'new'), (3, 'three', 'new')");
+        cluster.stop(b);
+        cluster.write(a, "DELETE FROM orders WHERE id = 3");
+        cluster.passRetention();
+
+        cluster.start(NARROW, b);
+        world.run(Duration.ofSeconds(5));
+        assertThat(node(b).status().counters()).containsEntry("corrosion.snapshots.installed", 1L);
+        assertHides(b, "orders hides 1 row");
+        cluster.stop(a);
+        cluster.start(WIDE, c);
+        world.run(Duration.ofSeconds(5));
+
+        assertThat(node(c).status().counters()).containsEntry("corrosion.snapshots.installed", 1L);
+        assertThat(rows(c)).containsExactly("[1, one, refunded]", "[2, two, new]");
+        assertHidesNothing(c);
+    }
+
+    private void rollOut(String schema, boolean volumes) {
+        for (Machine machine : List.of(a, b)) {
+            cluster.stop(machine);
+            if (!volumes) {
+                machine.wipe();
+            }
+            cluster.start(schema, machine);
+        }
+    }
+
+    private void transaction(Machine machine, String first, String second) {
+        var written = node(machine).write(List.of(Statement.of(first), Statement.of(second)));
+        assertThat(world.runUntil(written::isDone, Duration.ofMinutes(1))).isTrue();
+        written.join();
+    }
+
+    private static SimulatedNode node(Machine machine) {
+        return machine.process().node();
+    }
+
+    private static List<String> rows(Machine machine) {
+        return node(machine).query("SELECT * FROM orders ORDER BY id").stream()
+                .map(row -> row.values().toString())
+                .toList();
+    }
+
+    private static double hidden(Machine machine) {
+        return node(machine).metrics().stream()
+                .filter(metric -> metric.name().equals("corrosion.rows.hidden"))
+                .mapToDouble(NodeMetric::value)
+                .sum();
+    }
+
+    private static void assertHides(Machine machine, String... parts) {
+        assertThat(node(machine).status().warnings())
+                .anySatisfy(warning -> assertThat(warning).contains(parts));
+    }
+
+    private static void assertHidesNothing(Machine machine) {
+        assertThat(hidden(machine)).isZero();
+        assertThat(node(machine).status().warnings()).noneMatch(warning -> warning.contains("hides"));
+    }
+}
