@@ -7,6 +7,7 @@ import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -141,6 +142,11 @@ final class ManyInstances implements AutoCloseable {
             return changes.asFlux().map(all -> all.stream()
                     .filter(member -> !member.id().equals(id))
                     .toList());
+        }
+
+        @Override
+        public Flux<SyncState> syncStates() {
+            return Flux.just(new SyncState(SyncState.Phase.CURRENT, true, false, ""));
         }
 
         @Override

@@ -5,33 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.corrosion.ActorId;
-import dev.corrosion.Member;
-import dev.corrosion.NodeActivity;
-import dev.corrosion.NodeStatus;
+import dev.corrosion.SyncState;
+import dev.corrosion.SyncState.Phase;
 import java.lang.reflect.Proxy;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Sinks;
 
 /** Tests what an instance says that waits for the data of other nodes, with a clock of its own. */
 class SyncWaitTest {
-
-    private static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
     private record Task(long at, Runnable run) {}
 
@@ -39,9 +28,7 @@ class SyncWaitTest {
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final PriorityQueue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::at));
     private final List<Long> begun = new ArrayList<>();
-    private List<Member> members = List.of();
-    private boolean isSynced;
-    private boolean isCopying;
+    private final Sinks.Many<SyncState> states = Sinks.many().replay().latest();
     private long now;
 
     @BeforeEach
@@ -55,34 +42,9 @@ class SyncWaitTest {
         logger.detachAppender(lines);
     }
 
-    private NodeStatus status() {
-        NodeActivity none = NodeActivity.NONE;
-        return new NodeStatus(
-                new ActorId(new UUID(1, 1)),
-                "self",
-                ADDRESS,
-                Instant.EPOCH,
-                Path.of("corrosion.db"),
-                0,
-                "development",
-                members,
-                List.of(),
-                Map.of(),
-                List.of(),
-                Map.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                new NodeActivity(
-                        new NodeActivity.Sync(0, 0, none.sync().last(), isSynced, isCopying, Optional.empty()),
-                        none.storage(),
-                        List.of(),
-                        List.of(),
-                        Map.of(),
-                        0,
-                        List.of(),
-                        Map.of()),
-                NodeStatus.Certificates.NONE);
+    private void enter(Phase phase, boolean isCopying) {
+        states.tryEmitNext(new SyncState(phase, phase == Phase.CURRENT, isCopying, "a reason"))
+                .orThrow();
     }
 
     private DeliveryNode node() {
@@ -92,8 +54,8 @@ class SyncWaitTest {
                         case "nanos" -> {
                             return now;
                         }
-                        case "status" -> {
-                            return CompletableFuture.completedFuture(status());
+                        case "syncStates" -> {
+                            return states.asFlux();
                         }
                         case "execute" -> ((Runnable) arguments[0]).run();
                         case "schedule" ->
@@ -124,13 +86,12 @@ class SyncWaitTest {
 
     @Test
     void saysThatItWaitsAndThatItGoesOn() {
-        members = List.of(
-                new Member(new ActorId(new UUID(2, 2)), "other", ADDRESS, Member.State.ALIVE, 0, Instant.EPOCH));
+        enter(Phase.STALE, false);
         start(Duration.ofMinutes(5));
         runUntil(Duration.ofMinutes(1));
         assertThat(log()).singleElement().asString().startsWith("WARN Listener mailer has not received the data");
 
-        isSynced = true;
+        enter(Phase.CURRENT, false);
         runUntil(Duration.ofMinutes(2));
         assertThat(begun).hasSize(1);
         assertThat(log()).hasSize(2).last().asString().startsWith("INFO Listener mailer begins");
@@ -138,6 +99,7 @@ class SyncWaitTest {
 
     @Test
     void beginsWithoutOtherNodesWhenTheTimeIsOver() {
+        enter(Phase.UNCONNECTED, false);
         start(Duration.ofSeconds(30));
         runUntil(Duration.ofMinutes(2));
 
@@ -146,12 +108,22 @@ class SyncWaitTest {
     }
 
     @Test
+    void beginsAtOnceOnTheOnlyNode() {
+        enter(Phase.STANDALONE, false);
+        start(Duration.ofSeconds(30));
+        runUntil(Duration.ofMinutes(2));
+
+        assertThat(begun).containsExactly(0L);
+        assertThat(log()).isEmpty();
+    }
+
+    @Test
     void doesNotBeginInTheMiddleOfTheCopy() {
-        isCopying = true;
+        enter(Phase.JOINING, true);
         start(Duration.ofSeconds(30));
         runUntil(Duration.ofMinutes(2));
         assertThat(begun).isEmpty();
-        isCopying = false;
+        enter(Phase.STALE, false);
         runUntil(Duration.ofMinutes(3));
         assertThat(begun).hasSize(1);
     }

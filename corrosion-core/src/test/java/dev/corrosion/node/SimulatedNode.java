@@ -10,6 +10,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
+import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
 import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.node.runtime.EventLoop;
@@ -130,6 +131,14 @@ public final class SimulatedNode {
     /** Emits the other members now and after every change. */
     public Flux<List<Member>> memberChanges() {
         return node.members();
+    }
+
+    public SyncState syncState() {
+        return node.syncState();
+    }
+
+    public Flux<SyncState> syncStates() {
+        return node.syncStates();
     }
 
     /** Returns the other members, as this node sees them. */

@@ -7,6 +7,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
+import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
 import dev.corrosion.delivery.DeliveryNode;
 import java.time.Duration;
@@ -75,6 +76,11 @@ class SimulatedDeliveryNode implements DeliveryNode {
     @Override
     public Flux<List<Member>> members() {
         return process.node().memberChanges();
+    }
+
+    @Override
+    public Flux<SyncState> syncStates() {
+        return process.node().syncStates();
     }
 
     @Override

@@ -194,17 +194,17 @@ public interface Corrosion extends AutoCloseable {
     /** Returns whether this node has the data of its cluster. Does not block, except in the client of an agent. */
     @Internal
     default SyncState syncState() {
-        return SyncState.of(status().activity().sync());
+        return SyncState.of(status());
     }
 
     /** Emits {@link #syncState} now and after every change. A slow subscriber receives the latest state only. */
     @Internal
     default Flux<SyncState> syncStates() {
-        // An agent does not push its state.
         return Mono.fromSupplier(this::syncState)
                 .subscribeOn(Schedulers.boundedElastic())
                 .onErrorComplete(CorrosionException.class)
-                .repeatWhen(asked -> asked.delayElements(Duration.ofMillis(200)))
+                .repeatWhen(asked -> asked.index()
+                        .concatMap(turn -> Mono.delay(Duration.ofMillis(50 * Math.min(turn.getT1() + 1, 100)))))
                 .distinctUntilChanged()
                 .onBackpressureLatest();
     }

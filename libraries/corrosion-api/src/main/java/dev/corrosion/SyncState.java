@@ -30,11 +30,22 @@ public record SyncState(Phase phase, boolean synced, boolean copying, String rea
         STANDALONE
     }
 
-    /** Returns as much of the state as a status shows. That is no evidence for being alone. */
-    public static SyncState of(NodeActivity.Sync sync) {
-        Phase phase = sync.unavailable().isPresent() ? Phase.JOINING : sync.synced() ? Phase.CURRENT : Phase.STALE;
-        String reason = sync.unavailable().orElse(sync.synced() ? "" : "this node has not caught up with a member");
-        return new SyncState(phase, sync.synced(), sync.copying(), reason);
+    /** Guesses the state of a node that only tells its status, as an agent of an earlier version does. */
+    static SyncState of(NodeStatus status) {
+        NodeActivity.Sync sync = status.activity().sync();
+        if (sync.unavailable().isPresent()) {
+            return new SyncState(
+                    Phase.JOINING,
+                    sync.synced(),
+                    sync.copying(),
+                    sync.unavailable().get());
+        } else if (sync.synced()) {
+            return new SyncState(Phase.CURRENT, true, false, "");
+        }
+        // A node whose seed nodes do not answer warns of that.
+        return status.members().isEmpty() && status.warnings().isEmpty() && !sync.copying()
+                ? new SyncState(Phase.STANDALONE, false, false, "")
+                : new SyncState(Phase.STALE, false, sync.copying(), "this node has not caught up with another one");
     }
 
     /** Returns whether the node may destroy data on its own: expire rows, collect tombstones, delete backups. */

@@ -30,9 +30,6 @@ public final class LiveCatalog implements AutoCloseable {
     /** Longer than the first node of a cluster looks for others by default. */
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration POLL = Duration.ofMillis(50);
-    private static final int POLLS_PER_STATUS = 100;
-
     private static final Logger log = LoggerFactory.getLogger(LiveCatalog.class);
 
     private final Corrosion corrosion;
@@ -86,20 +83,13 @@ public final class LiveCatalog implements AutoCloseable {
         closed = false;
     }
 
-    /** Polls until the node is synced. One that has given up on its seed nodes is unavailable again while it installs a snapshot. */
+    /** A node that has given up on its seed nodes is unavailable again while it installs a snapshot. */
     private Flux<Boolean> availability() {
-        return Flux.interval(POLL, Schedulers.boundedElastic())
-                .takeWhile(tick -> tick % POLLS_PER_STATUS != 0 || !isSynced())
-                .map(tick -> corrosion.unavailable().isEmpty())
-                .concatWithValues(true);
-    }
-
-    private boolean isSynced() {
-        try {
-            return corrosion.status().activity().sync().synced();
-        } catch (RuntimeException stopped) {
-            return false;
-        }
+        return corrosion
+                .syncStates()
+                .onErrorComplete() // of an agent, which refuses its clients itself
+                .publishOn(Schedulers.boundedElastic(), 1)
+                .map(state -> corrosion.unavailable().isEmpty());
     }
 
     /** A node with the HTTP API must start even if its catalogue does not fit, so that rows can be deleted through it. */

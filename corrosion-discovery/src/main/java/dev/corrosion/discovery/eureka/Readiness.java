@@ -1,8 +1,8 @@
 package dev.corrosion.discovery.eureka;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.NodeActivity;
 import dev.corrosion.OverloadedException;
+import dev.corrosion.SyncState;
 import dev.corrosion.discovery.eureka.Registration.Origin;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -47,7 +47,7 @@ final class Readiness {
         if (settled) {
             return;
         }
-        NodeActivity.Sync sync = corrosion.status().activity().sync();
+        SyncState sync = corrosion.syncState();
         if (sync.synced()) {
             settled = true;
         } else if (sync.copying()) {

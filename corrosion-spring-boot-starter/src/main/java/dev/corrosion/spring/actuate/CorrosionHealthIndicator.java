@@ -5,6 +5,7 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeActivity.Part;
 import dev.corrosion.NodeStatus;
+import dev.corrosion.SyncState;
 import dev.corrosion.client.diagnosis.Diagnosis;
 import dev.corrosion.client.diagnosis.Finding;
 import java.util.LinkedHashMap;
@@ -42,7 +43,7 @@ public final class CorrosionHealthIndicator extends AbstractHealthIndicator {
         builder.withDetail("node", status.actorId().toString());
         builder.withDetail("database", database(status));
         builder.withDetail("membership", membership(status));
-        builder.withDetail("sync", sync(status));
+        builder.withDetail("sync", sync(status, corrosion.syncState()));
         builder.withDetail("subscriptions", subscriptions(status));
         builder.withDetail("transport", transport(status));
         builder.withDetail("stalls", status.activity().stalls());
@@ -77,9 +78,13 @@ public final class CorrosionHealthIndicator extends AbstractHealthIndicator {
         return details;
     }
 
-    private static Map<String, Object> sync(NodeStatus status) {
+    private static Map<String, Object> sync(NodeStatus status, SyncState state) {
         NodeActivity.Sync sync = status.activity().sync();
         Map<String, Object> details = part(status, Part.SYNC);
+        details.put("state", state.phase().name());
+        if (!state.isCurrent()) {
+            details.put("reason", state.reason());
+        }
         details.put("synced", sync.synced());
         details.put("completed", sync.completed());
         details.put("failed", sync.failed());

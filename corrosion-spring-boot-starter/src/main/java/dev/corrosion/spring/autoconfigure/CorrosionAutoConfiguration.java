@@ -275,13 +275,8 @@ public final class CorrosionAutoConfiguration {
     @ConditionalOnMissingBean
     @ConditionalOnProperty("corrosion.backup.directory")
     BackupSchedule corrosionBackupSchedule(
-            Corrosion corrosion,
-            ObjectProvider<CorrosionOptions> options,
-            CorrosionConnectionDetails connection,
-            BackupProperties properties,
-            ObjectProvider<CorrosionDatabases> databases) {
-        boolean hasSeeds = !bootstrap(options, connection).isEmpty();
-        return new BackupSchedule(Databases.global(corrosion, databases), properties, hasSeeds, Clock.systemUTC());
+            Corrosion corrosion, BackupProperties properties, ObjectProvider<CorrosionDatabases> databases) {
+        return new BackupSchedule(Databases.global(corrosion, databases), properties, Clock.systemUTC());
     }
 
     @Bean

@@ -1,15 +1,11 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.CorrosionOptions;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
-import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.listener.CorrosionListenerPostProcessor;
 import dev.corrosion.spring.listener.CorrosionListeners;
 import dev.corrosion.spring.listener.ScheduledJobPostProcessor;
-import java.time.Duration;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -17,10 +13,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
-import org.springframework.core.env.Environment;
 
 /**
  * Auto-configuration of {@code @CorrosionListener} methods. Disabled by {@code corrosion.listener.enabled=false}. Each
@@ -33,25 +27,14 @@ public final class CorrosionListenerAutoConfiguration {
 
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
-    CorrosionListeners corrosionListeners(
-            CorrosionTemplate template,
-            CorrosionProperties properties,
-            ObjectProvider<CorrosionOptions> options,
-            ObjectProvider<CorrosionConnectionDetails> connection,
-            ObjectProvider<NamedDatabases> named,
-            Environment environment) {
+    CorrosionListeners corrosionListeners(CorrosionTemplate template, CorrosionProperties properties) {
         CorrosionProperties.Listener listener = properties.listener();
-        String own = DatabaseProperties.of(Binder.get(environment)).own();
-        boolean hasSeeds = own != null
-                ? named.stream().anyMatch(databases -> databases.hasOtherHolders(own))
-                : connection.stream().anyMatch(seeds -> !CorrosionAutoConfiguration.bootstrap(options, seeds)
-                        .isEmpty());
         return new CorrosionListeners(
                 template,
                 listener.firstRetry(),
                 listener.lastRetry(),
                 listener.maxAttempts(),
-                hasSeeds ? properties.readiness().timeout() : Duration.ZERO);
+                properties.readiness().timeout());
     }
 
     /** Declares the tables of shared listeners only in applications that have some. */

@@ -4,9 +4,9 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Internal;
-import dev.corrosion.NodeActivity;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.SyncState;
 import dev.corrosion.sql.PlainSql;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +16,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.SpringProperties;
 import org.sqlite.SQLiteConfig;
@@ -31,7 +30,6 @@ public final class EarlyDatabase {
     private static final int BUSY_TIMEOUT_MILLIS = 5_000;
 
     private static final Duration GRACE = Duration.ofSeconds(1);
-    private static final Duration POLL = Duration.ofMillis(50);
 
     private static final String TABLE = "SELECT 1 FROM sqlite_schema WHERE type IN ('table', 'view') AND name = ?";
 
@@ -101,24 +99,8 @@ public final class EarlyDatabase {
                 return true;
             }
             // New nodes begin a cluster when their own timeout ends, which is often the same.
-            long deadline = System.nanoTime()
-                    + timeout.plus(options.waitForSync() == null ? Duration.ZERO : GRACE)
-                            .toNanos();
-            while (true) {
-                NodeActivity.Sync sync = node.status().activity().sync();
-                if (sync.synced()) {
-                    return true;
-                }
-                if (sync.copying()) {
-                    deadline = System.nanoTime() + timeout.toNanos();
-                } else if (System.nanoTime() - deadline >= 0) {
-                    return false;
-                }
-                TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CorrosionException("Interrupted while waiting for the data of a peer", e);
+            return SyncWaits.await(
+                    node, SyncState::synced, timeout.plus(options.waitForSync() == null ? Duration.ZERO : GRACE));
         }
     }
 }

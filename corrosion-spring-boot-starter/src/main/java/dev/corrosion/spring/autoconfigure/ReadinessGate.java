@@ -1,14 +1,12 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.CorrosionException;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
+import dev.corrosion.SyncState;
 import dev.corrosion.spring.autoconfigure.CorrosionProperties.Readiness.WaitFor;
 import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ApplicationArguments;
@@ -24,8 +22,6 @@ import org.springframework.core.Ordered;
 final class ReadinessGate implements ApplicationRunner, Ordered {
 
     private static final Logger log = LoggerFactory.getLogger(ReadinessGate.class);
-
-    private static final Duration POLL = Duration.ofMillis(100);
 
     private final Corrosion corrosion;
     private final List<String> bootstrap;
@@ -45,40 +41,37 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
     /** @throws NotReadyException if the timeout expires and {@code corrosion.readiness.fail-on-timeout} is set */
     @Override
     public void run(ApplicationArguments arguments) {
-        // Without seed nodes, the node is the first or the only one and has all data.
-        if (readiness.waitFor() == WaitFor.NOTHING || bootstrap.isEmpty()) {
+        if (readiness.waitFor() == WaitFor.NOTHING) {
             return;
         }
-        long deadline = System.nanoTime() + readiness.timeout().toNanos();
-        for (NodeStatus status = corrosion.status(); !isReady(status); status = corrosion.status()) {
-            boolean needsData = readiness.waitFor() == WaitFor.SYNCED;
-            if (needsData && status.activity().sync().copying()) {
-                deadline = System.nanoTime() + readiness.timeout().toNanos();
-            } else if (System.nanoTime() - deadline >= 0
-                    && (readiness.failOnTimeout()
-                            || !needsData
-                            || status.unavailable().isEmpty())) {
-                timedOut(describe(status));
-                return;
-            }
-            pause();
+        if (bootstrap.isEmpty()) {
+            // Others come to this node, so it must not fail without them. It waits briefly for those of its last run.
+            awaitAvailable();
+        } else if (!(readiness.waitFor() == WaitFor.JOINED ? awaitMember() : awaitData())) {
+            timedOut(describe(corrosion.status()));
         }
     }
 
-    private static void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CorrosionException("Interrupted while waiting for the node to become ready", e);
-        }
+    private boolean awaitMember() {
+        return SyncWaits.await(corrosion
+                .members()
+                .map(members -> members.stream().anyMatch(Member::isPresent))
+                .filter(joined -> joined)
+                .take(readiness.timeout()));
     }
 
-    private boolean isReady(NodeStatus status) {
-        boolean joined = status.members().stream().anyMatch(Member::isPresent);
-        return readiness.waitFor() == WaitFor.JOINED
-                ? joined
-                : status.activity().sync().synced();
+    private boolean awaitData() {
+        if (!SyncWaits.await(corrosion, SyncState::synced, readiness.timeout()) && !readiness.failOnTimeout()) {
+            awaitAvailable();
+        }
+        return corrosion.syncState().synced();
+    }
+
+    private void awaitAvailable() {
+        SyncWaits.await(corrosion
+                .syncStates()
+                .any(state -> state.unavailable().isEmpty())
+                .flux());
     }
 
     private void timedOut(String state) {

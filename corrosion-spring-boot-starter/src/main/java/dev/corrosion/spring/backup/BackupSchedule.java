@@ -3,6 +3,8 @@ package dev.corrosion.spring.backup;
 import dev.corrosion.Backup;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.SyncState;
+import dev.corrosion.internal.BackupStep;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.internal.Threads;
 import java.io.Closeable;
@@ -33,8 +35,8 @@ public final class BackupSchedule implements SmartLifecycle {
     /** Time until the next attempt if a backup is due and could not be made, and maximum time between two checks. */
     private static final Duration RETRY = Duration.ofMinutes(5);
 
-    /** Time between two checks while another node makes the backup. */
-    private static final Duration LOCKED_PAUSE = Duration.ofSeconds(30);
+    /** Time between two checks while another node makes the backup, or this one waits for data. */
+    private static final Duration PAUSE = Duration.ofSeconds(30);
 
     /** A backup that is dated further ahead comes from a wrong clock. It neither delays nor displaces others. */
     private static final Duration MAX_AHEAD = Duration.ofHours(1);
@@ -46,23 +48,30 @@ public final class BackupSchedule implements SmartLifecycle {
     private final @Nullable CronExpression times;
     private final int kept;
     private final FileMode mode;
-    private final boolean hasSeeds;
     private final Clock clock;
     private volatile @Nullable ScheduledExecutorService executor;
     private volatile @Nullable Integer runningPercent;
 
+    /** Time since which a due backup has been waiting for the node. Used by one check at a time. */
+    private @Nullable Instant postponed;
+
     /**
-     * Creates a schedule, which begins with {@link #start}.
+     * Creates a schedule.
      *
-     * @param hasSeeds whether the node belongs to a cluster. It then makes backups only after it has received the data of a peer
+     * @deprecated the node knows whether it belongs to a cluster
      */
+    @Deprecated
     public BackupSchedule(Corrosion corrosion, BackupProperties properties, boolean hasSeeds, Clock clock) {
+        this(corrosion, properties, clock);
+    }
+
+    /** Creates a schedule, which begins with {@link #start}. */
+    public BackupSchedule(Corrosion corrosion, BackupProperties properties, Clock clock) {
         this.corrosion = corrosion;
         this.directory = new BackupDirectory(properties.requireDirectory());
         this.times = properties.times();
         this.kept = properties.keep();
         this.mode = FileMode.parse(properties.fileMode());
-        this.hasSeeds = hasSeeds;
         this.clock = clock;
     }
 
@@ -98,14 +107,19 @@ public final class BackupSchedule implements SmartLifecycle {
         Instant next = next(directory.list());
         Instant now = clock.instant();
         if (next == null || next.isAfter(now)) {
+            postponed = null;
             return next == null || next.isAfter(now.plus(RETRY)) ? RETRY : Duration.between(now, next);
         }
-        if (corrosion.unavailable().isPresent()
-                || (hasSeeds && !corrosion.status().activity().sync().synced())) {
-            log.info("Postponed the scheduled backup until this node has received the data of a peer");
-            return RETRY;
+        SyncState state = corrosion.syncState();
+        if (BackupStep.of(state, postponed == null ? Duration.ZERO : Duration.between(postponed, now))
+                == BackupStep.WAIT) {
+            if (postponed == null) {
+                postponed = now;
+                log.info("Postponed the scheduled backup, because {}", state.reason());
+            }
+            return PAUSE;
         }
-        return write(false) ? Duration.ZERO : LOCKED_PAUSE;
+        return write(false) ? Duration.ZERO : PAUSE;
     }
 
     /** Returns when a backup is due, or null if that is never. */
@@ -142,11 +156,17 @@ public final class BackupSchedule implements SmartLifecycle {
             Instant due = next(directory.list());
             if (wanted || (due != null && !due.isAfter(clock.instant()))) {
                 runningPercent = 0;
+                SyncState state = corrosion.syncState();
                 Backup backup = corrosion.backup(
                         directory.file(clock.instant()),
                         (written, expected) -> runningPercent =
                                 (int) Math.min(PERCENT, expected == 0 ? 0 : written * PERCENT / expected));
-                directory.clean(kept, clock.instant().plus(MAX_AHEAD));
+                boolean deletes = BackupStep.of(state, Duration.ZERO) == BackupStep.WRITE_AND_DELETE_OLD;
+                if (!deletes) {
+                    log.warn("The backup may lack data, so older ones are kept: {}", state.reason());
+                }
+                directory.clean(
+                        deletes ? kept : Integer.MAX_VALUE, clock.instant().plus(MAX_AHEAD));
                 mode.grant(backup.file());
             }
             return true;

@@ -67,9 +67,9 @@ class BackupScheduleTests {
         return LocalDateTime.parse(time).atZone(ZoneId.systemDefault()).toInstant();
     }
 
-    private BackupSchedule schedule(Corrosion corrosion, int keep, boolean hasSeeds) {
+    private BackupSchedule schedule(Corrosion corrosion, int keep) {
         BackupSchedule schedule =
-                new BackupSchedule(corrosion, new BackupProperties(backups, DAILY, keep), hasSeeds, new Clock() {
+                new BackupSchedule(corrosion, new BackupProperties(backups, DAILY, keep), new Clock() {
                     @Override
                     public ZoneId getZone() {
                         return ZoneOffset.UTC;
@@ -97,7 +97,7 @@ class BackupScheduleTests {
 
     @Test
     void makesFirstBackupAtOnceAndOthersAtTheirTime() {
-        BackupSchedule schedule = schedule(node, 7, false);
+        BackupSchedule schedule = schedule(node, 7);
         schedule.check();
         assertThat(times(schedule)).containsExactly(now);
         assertThat(schedule.report().next()).isEqualTo(local("2026-12-25T03:00"));
@@ -115,7 +115,7 @@ class BackupScheduleTests {
 
     @Test
     void keepsNewestBackupsAndFilesOfOthers() throws IOException {
-        BackupSchedule schedule = schedule(node, 2, false);
+        BackupSchedule schedule = schedule(node, 2);
         Path other = Files.writeString(backups.resolve("corrosion-before-update.db"), "");
         Path left = Files.createDirectories(backups.resolve("corrosion-2026-12-01T03-00-00Z.db.partial-1"));
         Files.writeString(left.resolve("copy"), "");
@@ -130,9 +130,9 @@ class BackupScheduleTests {
 
     @Test
     void nodesThatShareDirectoryMakeOneBackup() throws IOException {
-        BackupSchedule schedule = schedule(node, 7, false);
+        BackupSchedule schedule = schedule(node, 7);
         try (Corrosion second = open("second", List.of())) {
-            BackupSchedule other = schedule(second, 7, false);
+            BackupSchedule other = schedule(second, 7);
             Closeable lock = new BackupDirectory(backups).lock().orElseThrow();
             try (lock) {
                 assertThat(other.check()).as("pause").isPositive();
@@ -147,15 +147,34 @@ class BackupScheduleTests {
     @Test
     void waitsForDataOfPeer() {
         try (Corrosion joining = open("joining", List.of("127.0.0.1:9"))) {
-            BackupSchedule schedule = schedule(joining, 7, true);
+            BackupSchedule schedule = schedule(joining, 7);
             assertThat(schedule.check()).isPositive();
             assertThat(times(schedule)).isEmpty();
         }
     }
 
     @Test
+    void restoredNodeThatHasMetNobodyDeletesNoBackup() throws IOException {
+        schedule(node, 1).check();
+        Instant first = now;
+        Files.createDirectory(directory.resolve("restored"));
+        Files.copy(new BackupDirectory(backups).file(first), directory.resolve("restored/corrosion.db"));
+        try (Corrosion restored = open("restored", List.of())) {
+            BackupSchedule schedule = schedule(restored, 1);
+            now = now.plus(Duration.ofDays(1));
+
+            schedule.check();
+            assertThat(times(schedule)).as("a current node may make it").containsExactly(first);
+
+            now = now.plus(Duration.ofMinutes(5));
+            schedule.check();
+            assertThat(times(schedule)).containsExactly(now, first);
+        }
+    }
+
+    @Test
     void runsInBackgroundAndOnRequest() throws IOException {
-        BackupSchedule schedule = schedule(node, 7, false);
+        BackupSchedule schedule = schedule(node, 7);
         schedule.start();
         await().until(() -> times(schedule).size() == 1);
         now = now.plusSeconds(1);
@@ -170,7 +189,7 @@ class BackupScheduleTests {
 
     @Test
     void reportsFailureAsWarning() throws IOException {
-        BackupSchedule schedule = schedule(node, 7, false);
+        BackupSchedule schedule = schedule(node, 7);
         Files.delete(backups);
         assertThatThrownBy(schedule::check).isInstanceOf(CorrosionException.class);
         assertThat(node.status().warnings()).singleElement().asString().contains("backup", "does not exist");
@@ -190,13 +209,13 @@ class BackupScheduleTests {
     @Test
     @DisabledOnOs(OS.WINDOWS)
     void makesPrivateBackupsUnlessAnotherModeIsSet() throws IOException {
-        schedule(node, 7, false).check();
+        schedule(node, 7).check();
         Path download = Files.createFile(backups.resolve("corrosion-1.db.partial-1"));
         Instant later = now.plus(Duration.ofDays(2));
         BackupProperties shared = new Binder(new MapConfigurationPropertySource(
                         Map.of("b.directory", backups.toString(), "b.file-mode", "0640")))
                 .bindOrCreate("b", BackupProperties.class);
-        new BackupSchedule(node, shared, false, Clock.fixed(later, ZoneOffset.UTC)).check();
+        new BackupSchedule(node, shared, Clock.fixed(later, ZoneOffset.UTC)).check();
 
         BackupDirectory files = new BackupDirectory(backups);
         assertThat(Files.getPosixFilePermissions(files.file(now)))
@@ -209,7 +228,7 @@ class BackupScheduleTests {
 
     @Test
     void continuesAfterBackupOfWrongClock() throws IOException {
-        BackupSchedule schedule = schedule(node, 1, false);
+        BackupSchedule schedule = schedule(node, 1);
         Instant future = now.plus(Duration.ofDays(400));
         Files.createFile(new BackupDirectory(backups).file(future));
 

@@ -2,6 +2,7 @@ package dev.corrosion.config;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
+import dev.corrosion.SyncState;
 import dev.corrosion.config.ConfigTable.Entry;
 import java.time.Duration;
 import java.util.HashMap;
@@ -110,7 +111,7 @@ final class ConfigRefresher implements SmartLifecycle {
         AtomicBoolean interrupted = new AtomicBoolean();
         return corrosion
                 .live(ConfigTable.query(selection.namespace()))
-                .delaySubscription(isFromPeer ? caughtUp(selection, thread) : Flux.empty())
+                .delaySubscription(isFromPeer ? caughtUp(selection) : Flux.empty())
                 .onBackpressureLatest()
                 .publishOn(thread, 1)
                 .doOnNext(rows -> {
@@ -132,10 +133,9 @@ final class ConfigRefresher implements SmartLifecycle {
     }
 
     /** Emits when the node has the rows of its peers, or has given up on them and is written to. */
-    private Flux<?> caughtUp(ConfigSelection selection, Scheduler thread) {
+    private Flux<?> caughtUp(ConfigSelection selection) {
         return Flux.merge(
-                Flux.interval(Duration.ZERO, FIRST_RETRY, thread)
-                        .filter(tick -> corrosion.status().activity().sync().synced()),
+                corrosion.syncStates().filter(SyncState::synced),
                 corrosion.live(ConfigTable.query(selection.namespace())).skip(1).filter(rows -> corrosion
                         .unavailable()
                         .isEmpty()));

@@ -39,7 +39,7 @@ final class ConsoleData implements ApiExtension {
         InstanceList instances = new InstanceList(database);
         ServiceList services = new ServiceList(database, status);
         Diagnosis diagnosis = Diagnosis.recent(corrosion, Duration.ofSeconds(3), Duration.ofSeconds(Database.SECONDS));
-        NodeView node = new NodeView(status, services, diagnosis);
+        NodeView node = new NodeView(status, corrosion::syncState, services, diagnosis);
         TableList tables = new TableList(corrosion, database);
         ListenerList listeners = new ListenerList(database, status);
         views = Map.ofEntries(

@@ -3,6 +3,7 @@ package dev.corrosion.console;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
+import dev.corrosion.SyncState;
 import dev.corrosion.client.diagnosis.Diagnosis;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.http.ApiException;
@@ -20,11 +21,13 @@ final class NodeView {
     private static final double MILLIS = 1e6;
 
     private final Supplier<NodeStatus> source;
+    private final Supplier<SyncState> state;
     private final ServiceList services;
     private final Diagnosis diagnosis;
 
-    NodeView(Supplier<NodeStatus> source, ServiceList services, Diagnosis diagnosis) {
+    NodeView(Supplier<NodeStatus> source, Supplier<SyncState> state, ServiceList services, Diagnosis diagnosis) {
         this.source = source;
+        this.state = state;
         this.services = services;
         this.diagnosis = diagnosis;
     }
@@ -53,11 +56,7 @@ final class NodeView {
                 .with("versions", status.membersBySoftware())
                 .with("missing", status.missingVersions())
                 .with("lagMillis", activity.replicationLag().toNanos() / MILLIS)
-                .with(
-                        "synced",
-                        activity.sync().synced()
-                                || (status.members().isEmpty()
-                                        && status.unavailable().isEmpty()))
+                .with("synced", state.get().hasCaughtUp())
                 .with("lastSync", activity.sync().last().map(Object::toString).orElse(null))
                 .with("subscriptions", status.subscriptions().size())
                 .with(

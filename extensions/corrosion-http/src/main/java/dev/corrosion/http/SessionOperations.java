@@ -102,6 +102,11 @@ final class SessionOperations {
                 caller.require(Scope.READ);
                 return corrosion.members().map(Operation.MemberList::new);
             });
+        } else if (operation instanceof Operation.States) {
+            return endless(() -> {
+                caller.require(Scope.READ);
+                return corrosion.syncStates();
+            });
         } else if (operation instanceof Operation.Backup) {
             return Flux.defer(() -> {
                 caller.require(Scope.READ);

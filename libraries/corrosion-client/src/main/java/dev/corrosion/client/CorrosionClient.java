@@ -8,6 +8,7 @@ import dev.corrosion.BackupProgress;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.Internal;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Operations;
@@ -16,6 +17,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
+import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.protocol.AgentMessage;
@@ -39,6 +41,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -354,6 +357,26 @@ public final class CorrosionClient implements Corrosion {
     @Override
     public NodeStatus status() {
         return one(new Operation.Status(), NodeStatus.class);
+    }
+
+    @Internal
+    @Override
+    public SyncState syncState() {
+        return get(states(Mono.fromSupplier(Corrosion.super::syncState).subscribeOn(Schedulers.boundedElastic()))
+                .next());
+    }
+
+    @Internal
+    @Override
+    public Flux<SyncState> syncStates() {
+        return delivery.latest(states(Corrosion.super.syncStates()));
+    }
+
+    private Flux<SyncState> states(Publisher<SyncState> ofEarlierVersion) {
+        return stream(new Operation.States(), SyncState.class)
+                .onErrorResume(
+                        e -> String.valueOf(e.getMessage()).contains("does not support the operation"),
+                        e -> ofEarlierVersion);
     }
 
     @Override

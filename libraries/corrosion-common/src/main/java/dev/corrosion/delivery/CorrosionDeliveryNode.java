@@ -8,6 +8,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
+import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
 import java.time.Duration;
 import java.util.List;
@@ -82,6 +83,11 @@ public final class CorrosionDeliveryNode implements DeliveryNode {
     @Override
     public Flux<List<Member>> members() {
         return corrosion.members();
+    }
+
+    @Override
+    public Flux<SyncState> syncStates() {
+        return corrosion.syncStates();
     }
 
     @Override

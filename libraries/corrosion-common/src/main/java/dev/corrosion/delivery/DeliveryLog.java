@@ -2,6 +2,7 @@ package dev.corrosion.delivery;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.SyncState;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -174,16 +175,17 @@ final class DeliveryLog {
         }
     }
 
-    /** @param member whether another node is there, from which nothing has arrived */
-    void notSynced(boolean member, Duration time, boolean isOver) {
+    /** @param state null if the node has not told it */
+    void notSynced(@Nullable SyncState state, Duration time, boolean isOver) {
         String next = isOver
                 ? "; it begins now, and may repeat what others have handled"
                 : "; it begins when it has them, or after corrosion.readiness.timeout";
-        if (member) {
+        if (state == null || state.phase() != SyncState.Phase.UNCONNECTED) {
             log.warn(
-                    "Listener {} has not received the data of another node within {} s{}",
+                    "Listener {} has not received the data of another node within {} s ({}){}",
                     listener,
                     time.toSeconds(),
+                    state == null ? "its node does not answer" : state.reason(),
                     next);
         } else {
             log.info("Listener {} has found no other node within {} s{}", listener, time.toSeconds(), next);
@@ -250,7 +252,7 @@ final class DeliveryLog {
     }
 
     void synced() {
-        log.info("Listener {} begins: it has the data of another node", listener);
+        log.info("Listener {} begins: its node has the data", listener);
     }
 
     void notCompared(Throwable failure) {

@@ -6,6 +6,7 @@ import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +33,9 @@ public interface DeliveryNode {
 
     /** Emits all members except this node, now and after every change. */
     Flux<List<Member>> members();
+
+    /** Emits whether the node has the data of its cluster, now and after every change. */
+    Flux<SyncState> syncStates();
 
     /** Runs a task after all earlier ones, on a thread that runs one at a time. */
     void execute(Runnable task);

@@ -1,9 +1,10 @@
 package dev.corrosion.delivery;
 
-import dev.corrosion.Member;
-import dev.corrosion.NodeStatus;
+import dev.corrosion.SyncState;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 
 /** Waits until a node has the data of others, which say what has been handled. Used on the thread of the node only. */
 @SuppressWarnings("FutureReturnValueIgnored") // the outcome is handled on the thread of the node
@@ -16,18 +17,15 @@ final class SyncWait {
 
     private static final Duration LONGEST = Duration.ofSeconds(30);
 
-    private interface Condition {
-        boolean isMet(NodeStatus status);
-    }
-
     private final DeliveryNode node;
     private final Duration first;
     private final DeliveryLog log;
-    private boolean hasMembers;
-    private boolean isSynced;
 
-    /** Whether the first data is on its way, so that the wait for it outlasts its timeout. */
-    private boolean expectsData;
+    /** Null until the node has told it. */
+    private @Nullable SyncState state;
+
+    private boolean isOver;
+    private boolean hasWarned;
 
     /** @param first maximum time after the start */
     SyncWait(DeliveryNode node, Duration first, DeliveryLog log) {
@@ -36,66 +34,75 @@ final class SyncWait {
         this.log = log;
     }
 
-    /** Runs a task when the node has what the first peer had, or when there seems to be none. */
+    /** Runs a task when the node has caught up or is the only one, or when the time is over and no data is on its way. Call it once. */
     void first(Runnable then) {
-        boolean[] hasWarned = {false};
+        Disposable.Swap states = Disposables.swap();
+        Runnable decide = () -> {
+            if (!states.isDisposed() && mayBegin()) {
+                states.dispose();
+                then.run();
+            }
+        };
+        states.update(node.syncStates()
+                .onErrorComplete() // the time decides then
+                .subscribe(next -> node.execute(() -> {
+                    state = next;
+                    decide.run();
+                })));
+        node.schedule(first, () -> {
+            isOver = true;
+            decide.run();
+        });
         Duration warning = Duration.ofNanos(Waiting.WARNING_NANOS);
         if (first.compareTo(warning) > 0) {
             node.schedule(warning, () -> {
-                if (!isSynced) {
-                    hasWarned[0] = true;
-                    log.notSynced(hasMembers, warning, false);
+                if (!states.isDisposed()) {
+                    hasWarned = true;
+                    log.notSynced(state, warning, false);
                 }
             });
         }
-        poll(this::hasFirst, node.nanos() + first.toNanos(), () -> {
-            if (!isSynced && !first.isZero()) {
-                log.notSynced(hasMembers, first, true);
-            } else if (hasWarned[0]) {
-                log.synced();
-            }
-            isSynced = true;
-            then.run();
-        });
     }
 
-    private boolean hasFirst(NodeStatus status) {
-        hasMembers = status.members().stream().anyMatch(Member::isPresent);
-        isSynced = hasMembers && status.activity().sync().synced();
-        expectsData = !isSynced
-                && (status.activity().sync().copying()
-                        || (hasMembers && status.unavailable().isPresent()));
-        return isSynced;
+    private boolean mayBegin() {
+        SyncState now = state;
+        if (now != null && now.hasCaughtUp()) {
+            if (hasWarned) {
+                log.synced();
+            }
+            return true;
+        }
+        boolean begins =
+                isOver && (now == null || (!now.copying() && now.unavailable().isEmpty()));
+        if (begins && !first.isZero()) {
+            log.notSynced(now, first, true);
+        }
+        return begins;
     }
 
     /** Runs a task when the node has what peers wrote while it could not reach them. */
     void again(Runnable then) {
-        long[] wanted = {-1};
-        poll(
-                status -> {
-                    long completed = status.activity().sync().completed();
-                    if (wanted[0] < 0) {
-                        wanted[0] = completed + COMPARISONS;
-                    }
-                    return completed >= wanted[0] && status.missingVersions() == 0;
-                },
-                node.nanos() + LONGEST.toNanos(),
-                then);
+        poll(-1, node.nanos() + LONGEST.toNanos(), then);
     }
 
-    private void poll(Condition condition, long until, Runnable then) {
-        if (node.nanos() >= until && !expectsData) {
+    /** @param since number of comparisons when the wait began; -1 until it is known */
+    private void poll(long since, long until, Runnable then) {
+        if (node.nanos() >= until) {
             then.run();
             return;
         }
-        node.status().whenComplete((status, failure) -> node.execute(() -> polled(condition, until, then, status)));
-    }
-
-    private void polled(Condition condition, long until, Runnable then, @Nullable NodeStatus status) {
-        if (status != null && condition.isMet(status)) {
-            then.run();
-        } else {
-            node.schedule(PAUSE, () -> poll(condition, until, then));
-        }
+        node.status()
+                .whenComplete((status, failure) -> node.execute(() -> {
+                    long completed =
+                            status == null ? since : status.activity().sync().completed();
+                    if (status != null
+                            && since >= 0
+                            && completed >= since + COMPARISONS
+                            && status.missingVersions() == 0) {
+                        then.run();
+                    } else {
+                        node.schedule(PAUSE, () -> poll(since < 0 ? completed : since, until, then));
+                    }
+                }));
     }
 }

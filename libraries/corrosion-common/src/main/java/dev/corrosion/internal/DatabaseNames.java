@@ -25,6 +25,9 @@ public final class DatabaseNames {
     public static final String RULE =
             "must begin with a letter from a to z, and have at most 40 such letters, digits, - and _";
 
+    /** Beginning of the error for a database that a node does not hold. */
+    public static final String NOT_HELD = "this node does not hold the database ";
+
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_-]{0,39}");
 
     private DatabaseNames() {}
@@ -47,7 +50,7 @@ public final class DatabaseNames {
 
     /** Returns the error for a client that wants a database which a node does not hold. */
     public static String notHeld(String name, Collection<String> held) {
-        return "this node does not hold the database " + (isValid(name) ? name : "of that name") + ", only "
+        return NOT_HELD + (isValid(name) ? name : "of that name") + ", only "
                 + Stream.concat(Stream.of(GLOBAL), held.stream().sorted()).collect(Collectors.joining(", "))
                 + ": use a node that holds it, or add it to corrosion.database.held of this one";
     }

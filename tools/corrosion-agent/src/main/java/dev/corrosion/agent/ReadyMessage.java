@@ -9,13 +9,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
-import reactor.core.publisher.Flux;
-import reactor.core.scheduler.Schedulers;
 
 /** Logs how to use the agent when it is ready. */
 class ReadyMessage {
-
-    private static final Duration POLL = Duration.ofMillis(20);
 
     private static final Logger log = LoggerFactory.getLogger(ReadyMessage.class);
 
@@ -31,12 +27,14 @@ class ReadyMessage {
 
     @EventListener
     void ready(ApplicationReadyEvent event) {
-        Flux.interval(Duration.ZERO, POLL, Schedulers.boundedElastic())
-                .filter(tick -> corrosion.unavailable().isEmpty())
+        corrosion
+                .syncStates()
+                .filter(state -> state.unavailable().isEmpty())
                 .next()
-                .filter(tick -> server.isRunning())
-                .subscribe(
-                        tick -> log(Objects.requireNonNull(event.getTimeTaken()).plus(POLL.multipliedBy(tick))));
+                .elapsed()
+                .filter(ready -> server.isRunning())
+                .subscribe(ready ->
+                        log(Objects.requireNonNull(event.getTimeTaken()).plusMillis(ready.getT1())));
     }
 
     private void log(Duration taken) {

@@ -4,18 +4,23 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
+import dev.corrosion.Statement;
+import dev.corrosion.SyncState;
 import dev.corrosion.cli.config.ConfigCommand;
 import dev.corrosion.cli.support.AgentCommand;
 import dev.corrosion.cli.support.Terminal;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.diagnosis.Diagnosis;
 import dev.corrosion.client.diagnosis.Finding;
+import dev.corrosion.client.diagnosis.Finding.Subject;
 import dev.corrosion.internal.AddressText;
+import dev.corrosion.internal.DatabaseNames;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -24,7 +29,8 @@ import picocli.CommandLine.Option;
 /** {@code corrosion status}. */
 @Command(
         name = "status",
-        description = "Says what is wrong with the node and what to do, or that all is well.",
+        description =
+                "Says what is wrong with the node and what to do, or that all is well. Covers all its databases, unless one is selected.",
         footer =
                 "The exit code is 3 if a node has a problem of its own, lacks the data of its cluster or does not answer.")
 final class StatusCommand extends AgentCommand {
@@ -48,67 +54,119 @@ final class StatusCommand extends AgentCommand {
         return all ? runAll(client, status) : runOne(client, status);
     }
 
-    private int runOne(CorrosionClient client, NodeStatus status) {
-        if (output.isForPeople()) {
-            describe(status, findings(client, status));
-        } else {
-            output.print(COLUMNS, List.of(row(client, status)));
+    /**
+     * What is known about a node.
+     *
+     * @param databases a line for each named database that it holds
+     */
+    private record Report(NodeStatus status, SyncState state, List<String> databases, List<Finding> findings) {
+        /** Troubles of other members and of services do not change the exit code. */
+        boolean works() {
+            return findings.stream().noneMatch(finding -> finding.problem() && finding.subject() == Subject.NODE);
         }
-        return works(status) ? SUCCESS : CorrosionCommand.PROBLEM;
+    }
+
+    private int runOne(CorrosionClient client, NodeStatus status) {
+        Report report = report(client, status);
+        if (output.isForPeople()) {
+            describe(report);
+        } else {
+            output.print(COLUMNS, List.of(row(report)));
+        }
+        return report.works() ? SUCCESS : CorrosionCommand.PROBLEM;
+    }
+
+    private Report report(CorrosionClient client, NodeStatus status) {
+        List<Finding> findings = findings(client, status);
+        List<String> databases = new ArrayList<>();
+        List<String> address = List.of(client.connection().agent().orElseThrow().toString());
+        for (String name : held(client, status)) {
+            String prefix = "database " + name + ": ";
+            try (CorrosionClient named = agent.connect(address, name, TIMEOUT)) {
+                NodeStatus its = named.status();
+                databases.add(name + ": " + nodes(its) + "; " + data(its, named.syncState()));
+                Diagnosis.current(named).findings(its).stream()
+                        .map(found -> new Finding(found.subject(), found.problem(), prefix + found.text(), null))
+                        .forEach(findings::add);
+            } catch (CorrosionException e) {
+                // The entry of a database stays for a while when the node has stopped holding it.
+                if (!String.valueOf(e.getMessage()).contains(DatabaseNames.NOT_HELD)) {
+                    findings.add(new Finding(Subject.NODE, true, prefix + e.getMessage(), null));
+                }
+            }
+        }
+        findings.sort(Comparator.comparing(finding -> !finding.problem()));
+        return new Report(status, client.syncState(), databases, findings);
+    }
+
+    private List<String> held(CorrosionClient client, NodeStatus status) {
+        if (agent.database() != null || !status.tables().contains(DatabaseNames.HOLDERS)) {
+            return List.of();
+        }
+        String select = "SELECT DISTINCT name FROM " + DatabaseNames.HOLDERS + " WHERE node = ? ORDER BY name";
+        return client.query(Statement.of(select, status.actorId().toString())).stream()
+                .map(row -> String.valueOf(row.get(0)))
+                .filter(DatabaseNames::isValid)
+                .toList();
     }
 
     private static List<Finding> findings(CorrosionClient client, NodeStatus status) {
         List<Finding> findings = new ArrayList<>(Diagnosis.current(client).findings(status));
-        if (works(status) && status.tables().contains("config")) {
+        if (Diagnosis.problems(status).isEmpty() && status.tables().contains("config")) {
             findings.addAll(ConfigCommand.findings(client));
         }
         return findings;
     }
 
-    /** Troubles of other members and of services do not change the exit code. */
-    private static boolean works(NodeStatus status) {
-        return Diagnosis.problems(status).isEmpty();
-    }
-
-    private void describe(NodeStatus status, List<Finding> findings) {
-        long alive = status.members().stream().filter(Member::isPresent).count();
-        long down = status.members().stream()
-                .filter(member -> member.state() == Member.State.DOWN)
-                .count();
+    private void describe(Report report) {
+        NodeStatus status = report.status();
         print("node", status.name() + " (" + status.actorId() + ") at " + AddressText.of(status.address()));
         print(
                 "running",
                 "for " + Durations.text(Duration.between(status.startedAt(), Instant.now())) + ", version "
                         + status.software());
-        print("cluster", (alive + 1) + (alive == 0 ? " node" : " nodes") + (down == 0 ? "" : "; down: " + down));
-        print(
-                "data",
-                status.tables().size() + " tables, " + Durations.bytes(status.databaseBytes()) + ", "
-                        + freshness(status));
-        findings.forEach(finding -> print(finding.problem() ? "PROBLEM" : "warning", finding.text()));
-        output.out().println(verdict(status, findings));
+        print("cluster", nodes(status));
+        print("data", data(status, report.state()));
+        report.databases().forEach(database -> print("database", database));
+        report.findings().forEach(finding -> print(finding.problem() ? "PROBLEM" : "warning", finding.text()));
+        output.out().println(verdict(report));
     }
 
-    private static String freshness(NodeStatus status) {
-        if (status.unavailable().isPresent()) {
+    private static String nodes(NodeStatus status) {
+        long alive = status.members().stream().filter(Member::isPresent).count();
+        long down = status.members().stream()
+                .filter(member -> member.state() == Member.State.DOWN)
+                .count();
+        return (alive + 1) + (alive == 0 ? " node" : " nodes") + (down == 0 ? "" : "; down: " + down);
+    }
+
+    private static String data(NodeStatus status, SyncState state) {
+        return status.tables().size() + " tables, " + Durations.bytes(status.databaseBytes()) + ", "
+                + freshness(status, state);
+    }
+
+    private static String freshness(NodeStatus status, SyncState state) {
+        if (state.unavailable().isPresent()) {
             return "not synchronized yet";
+        } else if (status.missingVersions() > 0) {
+            return status.missingVersions() + " versions are missing";
+        } else if (state.phase() == SyncState.Phase.STANDALONE) {
+            return "not compared with another node, since it is the only one";
         }
-        if (status.missingVersions() == 0 && !status.activity().sync().synced()) {
-            return "not compared with another node";
-        }
-        return status.missingVersions() == 0 ? "up to date" : status.missingVersions() + " versions are missing";
+        return state.isCurrent() ? "up to date" : "may be out of date: " + state.reason();
     }
 
-    private static String verdict(NodeStatus status, List<Finding> findings) {
-        if (!works(status)) {
-            return status.problems().isEmpty()
+    private static String verdict(Report report) {
+        if (!report.works()) {
+            return report.status().problems().isEmpty()
+                            && report.status().unavailable().isPresent()
                     ? "The node does not serve its clients yet."
                     : "The node needs attention.";
         }
-        if (findings.stream().anyMatch(Finding::problem)) {
+        if (report.findings().stream().anyMatch(Finding::problem)) {
             return "The node works, but not all services do; see 'corrosion services'.";
         }
-        return findings.isEmpty() ? "All is well." : "The node works; see the warnings.";
+        return report.findings().isEmpty() ? "All is well." : "The node works; see the warnings.";
     }
 
     private void print(String what, String text) {
@@ -116,9 +174,10 @@ final class StatusCommand extends AgentCommand {
     }
 
     private int runAll(CorrosionClient client, NodeStatus status) {
-        List<Row> rows = new ArrayList<>(List.of(row(client, status)));
+        Report own = report(client, status);
+        List<Row> rows = new ArrayList<>(List.of(row(own)));
         URI agent = client.connection().agent().orElseThrow();
-        boolean well = works(status);
+        boolean well = own.works();
         for (Member member : status.members()) {
             if (member.state() != Member.State.LEFT) {
                 String address = agent.getScheme() + "://"
@@ -137,7 +196,7 @@ final class StatusCommand extends AgentCommand {
         try (CorrosionClient other = agent.connect(List.of(address), TIMEOUT)) {
             NodeStatus status = other.status();
             return status.actorId().equals(member.id())
-                    ? row(other, status)
+                    ? row(report(other, status))
                     : noAnswer(member, "another node, " + status.name() + ", answers at " + address);
         } catch (CorrosionException e) {
             return noAnswer(member, String.valueOf(e.getMessage()));
@@ -153,10 +212,10 @@ final class StatusCommand extends AgentCommand {
                 "member is " + member.state() + "; " + reason);
     }
 
-    private static Row row(CorrosionClient client, NodeStatus status) {
-        List<String> details =
-                findings(client, status).stream().map(Finding::text).toList();
-        String summary = !works(status) ? "PROBLEM" : details.isEmpty() ? "ok" : "warning";
+    private static Row row(Report report) {
+        NodeStatus status = report.status();
+        List<String> details = report.findings().stream().map(Finding::text).toList();
+        String summary = !report.works() ? "PROBLEM" : details.isEmpty() ? "ok" : "warning";
         return Row.of(COLUMNS, status.name(), AddressText.of(status.address()), summary, String.join("; ", details));
     }
 }

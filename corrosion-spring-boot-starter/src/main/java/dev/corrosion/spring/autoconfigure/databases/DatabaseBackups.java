@@ -21,7 +21,7 @@ public final class DatabaseBackups implements SmartLifecycle {
         databases.named().forEach((name, corrosion) -> {
             BackupProperties own = new BackupProperties(
                     directory.resolve(name), properties.cron(), properties.keep(), properties.fileMode());
-            schedules.put(name, new BackupSchedule(corrosion, own, false, Clock.systemUTC()));
+            schedules.put(name, new BackupSchedule(corrosion, own, Clock.systemUTC()));
         });
     }
 

@@ -18,6 +18,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
+import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.internal.WriteSubmitter;
@@ -239,6 +240,16 @@ public final class RestartableCorrosion implements Corrosion, WriteSubmitter, Sm
     public Optional<String> unavailable() {
         Corrosion open = node;
         return open == null ? Optional.empty() : pending.get().or(open::unavailable);
+    }
+
+    @Override
+    public SyncState syncState() {
+        return current().syncState();
+    }
+
+    @Override
+    public Flux<SyncState> syncStates() {
+        return acrossRestarts(Corrosion::syncStates);
     }
 
     @Override

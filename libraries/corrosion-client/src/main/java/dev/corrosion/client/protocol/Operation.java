@@ -11,6 +11,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
+import dev.corrosion.SyncState;
 import dev.corrosion.TableStatus;
 import dev.corrosion.TableUpdate;
 import java.time.Duration;
@@ -31,7 +32,11 @@ public sealed interface Operation {
 
     /** Returns whether the operation runs until the client ends it, and continues on the next connection. */
     default boolean isEndless() {
-        return this instanceof Subscribe || this instanceof Live || this instanceof Updates || this instanceof Members;
+        return this instanceof Subscribe
+                || this instanceof Live
+                || this instanceof Updates
+                || this instanceof Members
+                || this instanceof States;
     }
 
     /** Rows of a query, in one or several parts. */
@@ -91,6 +96,14 @@ public sealed interface Operation {
         @Override
         public Class<?> resultType() {
             return MemberList.class;
+        }
+    }
+
+    /** Endless. Agents of earlier versions do not support it. */
+    record States() implements Operation {
+        @Override
+        public Class<?> resultType() {
+            return SyncState.class;
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.corrosion.cli.backup;
 
 import dev.corrosion.Backup;
-import dev.corrosion.NodeStatus;
 import dev.corrosion.cli.support.AgentCommand;
 import dev.corrosion.cli.support.ProgressBar;
 import dev.corrosion.client.CorrosionClient;
@@ -43,7 +42,7 @@ public final class BackupCommand extends AgentCommand {
     protected int run(CorrosionClient client) throws IOException {
         FileMode permissions = FileMode.parse(mode);
         Path target = Files.isDirectory(file) ? file.resolve(NAME.format(Instant.now())) : file;
-        boolean mayLackData = mayLackData(client.status());
+        boolean mayLackData = !client.syncState().hasCaughtUp();
         ProgressBar bar = new ProgressBar(output.err());
         Backup backup =
                 client.backup(target, (written, expected) -> bar.show(written / MEGABYTE, expected / MEGABYTE, " MB"));
@@ -55,11 +54,5 @@ public final class BackupCommand extends AgentCommand {
                             "The backup may lack data: the node has not caught up with another one since its start. See 'corrosion status'");
         }
         return SUCCESS;
-    }
-
-    /** A node that is meant to be alone has no members, and no warning about its seed nodes. */
-    private static boolean mayLackData(NodeStatus status) {
-        return !status.activity().sync().synced()
-                && !(status.members().isEmpty() && status.warnings().isEmpty());
     }
 }

@@ -60,16 +60,25 @@ public final class AgentOptions {
         return options.agents().get(0).resolve(DatabaseNames.path(options.database(), path));
     }
 
+    /** Returns the name of the selected database, which may be that of the global one; null if none is selected. */
+    public @Nullable String database() {
+        return database;
+    }
+
     /** Connects to the first agent that answers. */
     public CorrosionClient connect() {
         return connect(agents, CONNECT);
     }
 
     public CorrosionClient connect(List<String> others, Duration timeout) {
+        return connect(others, database, timeout);
+    }
+
+    public CorrosionClient connect(List<String> others, @Nullable String selected, Duration timeout) {
         ClientOptions options = ClientOptions.of(others)
                 .withName("command line")
                 .withToken(token())
-                .withDatabase(database)
+                .withDatabase(selected)
                 .withTimeouts(timeout, REQUEST);
         return diagnostics ? CorrosionClient.connectForDiagnostics(options) : CorrosionClient.connect(options);
     }

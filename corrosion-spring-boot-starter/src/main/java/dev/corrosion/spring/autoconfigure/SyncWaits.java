@@ -1,0 +1,48 @@
+package dev.corrosion.spring.autoconfigure;
+
+import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
+import dev.corrosion.SyncState;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Blocks the start of an application until its node has reached a state. */
+final class SyncWaits {
+    private enum Step {
+        REACHED,
+        COPYING,
+        WAITING
+    }
+
+    private SyncWaits() {}
+
+    /** Returns whether the state was reached before the node had received nothing for the timeout. */
+    static boolean await(Corrosion node, Predicate<SyncState> wanted, Duration timeout) {
+        return await(node.syncStates()
+                .map(state -> wanted.test(state) ? Step.REACHED : state.copying() ? Step.COPYING : Step.WAITING)
+                .distinctUntilChanged()
+                .switchMap(step -> switch (step) {
+                    case REACHED -> Mono.just(true);
+                    case COPYING -> Mono.never();
+                    case WAITING -> Mono.delay(timeout).thenReturn(false);
+                }));
+    }
+
+    /** Returns the first outcome, or false if there is none. */
+    static boolean await(Flux<Boolean> outcomes) {
+        CompletableFuture<Boolean> first = outcomes.next().toFuture();
+        try {
+            return Boolean.TRUE.equals(first.get());
+        } catch (InterruptedException e) {
+            first.cancel(false);
+            Thread.currentThread().interrupt();
+            throw new CorrosionException("Interrupted while waiting for the data of the cluster", e);
+        } catch (ExecutionException e) {
+            throw new CorrosionException("Failed to wait for the data of the cluster: " + e.getMessage(), e);
+        }
+    }
+}
