@@ -59,6 +59,8 @@ class ArchitectureTest {
             .definedBy("dev.corrosion.tls")
             .layer("delivery")
             .definedBy("dev.corrosion.delivery")
+            .layer("named")
+            .definedBy("dev.corrosion.named")
             .layer("memory")
             .definedBy("dev.corrosion.memory")
             .whereLayer("memory")
@@ -66,6 +68,10 @@ class ArchitectureTest {
             .whereLayer("delivery")
             .mayOnlyAccessLayers("api")
             .whereLayer("delivery")
+            .mayOnlyBeAccessedByLayers("named")
+            .whereLayer("named")
+            .mayOnlyAccessLayers("api", "sql", "delivery")
+            .whereLayer("named")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("node")
             .mayNotBeAccessedByAnyLayer()
@@ -90,7 +96,7 @@ class ArchitectureTest {
             .whereLayer("records")
             .mayOnlyBeAccessedByLayers("schema", "membership", "broadcast", "sync", "subscription", "node")
             .whereLayer("sql")
-            .mayOnlyBeAccessedByLayers("store", "records", "schema", "query", "subscription", "jdbc", "node")
+            .mayOnlyBeAccessedByLayers("store", "records", "schema", "query", "subscription", "jdbc", "node", "named")
             .whereLayer("feature")
             .mayOnlyBeAccessedByLayers("records", "transport", "node")
             .whereLayer("store")
@@ -209,6 +215,17 @@ class ArchitectureTest {
             .orShould()
             .dependOnClassesThat()
             .haveSimpleName("Clock")
+            .orShould()
+            .accessTargetWhere(READS_CLOCK_OR_CHANCE);
+
+    /** The simulation supplies their threads, time and chance. */
+    @ArchTest
+    static final ArchRule namedDatabasesCanBeSimulated = noClasses()
+            .that()
+            .resideInAPackage("dev.corrosion.named")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("reactor.core.scheduler.Schedulers|java.lang.Thread")
             .orShould()
             .accessTargetWhere(READS_CLOCK_OR_CHANCE);
 

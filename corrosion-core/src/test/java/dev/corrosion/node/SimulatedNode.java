@@ -1,6 +1,7 @@
 package dev.corrosion.node;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.NodeMetric;
@@ -12,6 +13,7 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.Host;
@@ -33,6 +35,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -80,15 +83,22 @@ public final class SimulatedNode {
      * @param snapshotVersions number of missing versions from which the node fetches a snapshot
      * @param snapshotBytes number of additional bytes from which it also does, if the peer's database is twice as large
      * @param skippedVersions number of missing versions of each actor that do not count
+     * @param registry holders of a named database; null for the global one
      */
     public static SimulatedNode start(
             CorrosionOptions options,
             long snapshotVersions,
             long snapshotBytes,
             long skippedVersions,
-            Machine machine) {
+            Machine machine,
+            @Nullable SeedRegistry registry) {
         SnapshotPolicy policy = new SnapshotPolicy(snapshotVersions, snapshotBytes, snapshotVersions, skippedVersions);
-        return new SimulatedNode(CorrosionNode.open(options, policy, new MachineHost(machine)));
+        return new SimulatedNode(CorrosionNode.open(options, policy, new MachineHost(machine), registry));
+    }
+
+    /** Returns the node for production code that calls no method which waits. */
+    public Corrosion corrosion() {
+        return node;
     }
 
     public ActorId actorId() {

@@ -3,7 +3,9 @@ package dev.corrosion.simulation;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
@@ -17,6 +19,8 @@ final class Links implements BiFunction<InetSocketAddress, InetSocketAddress, Li
 
     private final Map<InetSocketAddress, Integer> regions = new HashMap<>();
     private final Map<Route, Link> links = new HashMap<>();
+    private final Map<InetSocketAddress, InetSocketAddress> machines = new HashMap<>();
+    private final Set<InetSocketAddress> blocked = new HashSet<>();
     private UnaryOperator<Link> everywhere = UnaryOperator.identity();
 
     void assignRegion(InetSocketAddress machine, int region) {
@@ -25,7 +29,19 @@ final class Links implements BiFunction<InetSocketAddress, InetSocketAddress, Li
 
     @Override
     public Link apply(InetSocketAddress from, InetSocketAddress to) {
-        return everywhere.apply(links.computeIfAbsent(new Route(from, to), route -> healthy(from, to)));
+        Route route = new Route(machines.getOrDefault(from, from), machines.getOrDefault(to, to));
+        Link link = everywhere.apply(links.computeIfAbsent(route, key -> healthy(key.from(), key.to())));
+        return blocked.contains(from) || blocked.contains(to) ? link.broken() : link;
+    }
+
+    /** Lets a second port of a machine use its links. */
+    void share(InetSocketAddress port, InetSocketAddress machine) {
+        machines.put(port, machine);
+    }
+
+    /** Drops all packets from and to one port, as a firewall does. */
+    void block(InetSocketAddress port) {
+        blocked.add(port);
     }
 
     /** Sets the faults of all links. */
@@ -45,6 +61,7 @@ final class Links implements BiFunction<InetSocketAddress, InetSocketAddress, Li
 
     void healLinks() {
         links.clear();
+        blocked.clear();
     }
 
     Link healthy(InetSocketAddress from, InetSocketAddress to) {

@@ -4,6 +4,8 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.SubscriptionLimits;
 import dev.corrosion.feature.Software;
+import dev.corrosion.internal.SeedRegistry;
+import dev.corrosion.named.ExistingTables;
 import dev.corrosion.node.SimulatedNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -25,6 +28,9 @@ final class Machine {
 
     final int number;
     final InetSocketAddress address;
+
+    /** Address of the node of its named database. */
+    final InetSocketAddress namedAddress;
 
     /** Time by which its clock is ahead of the true time. */
     Duration skew = Duration.ZERO;
@@ -53,9 +59,24 @@ final class Machine {
 
     SubscriptionLimits subscriptions = SubscriptionLimits.DEFAULT;
 
+    /** Name of its node, which the instances of an application share; null for one of its own. */
+    @Nullable String name;
+
+    /** Named database that has its schema; null for the global one. The following fields are its settings. */
+    @Nullable String database;
+
+    ExistingTables existingTables = ExistingTables.REFUSE;
+    List<String> forget = List.of();
+    Duration patience = Duration.ofSeconds(30);
+    boolean failsAlone;
+
+    /** Whether it gets the data in the background, as an agent does. */
+    boolean isHeld;
+
     private final World world;
     private final Path directory;
     private @Nullable NodeRun process;
+    private @Nullable NamedRun named;
     private boolean isLeaving;
     private int starts;
 
@@ -64,6 +85,7 @@ final class Machine {
         this.number = number;
         this.directory = directory;
         this.address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FIRST_PORT + number);
+        this.namedAddress = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2 * FIRST_PORT + number);
     }
 
     /** Returns the node that runs on it, or null. */
@@ -83,28 +105,54 @@ final class Machine {
         if (process != null) {
             return;
         }
-        NodeRun starting = new NodeRun(world, this);
+        NodeRun starting = new NodeRun(world, this, address);
         world.log.note(this + " starts");
+        CorrosionOptions application = world.options(this);
+        open(NamedRun.layout(this).global(application), starting, null);
+        process = starting;
+        named = database == null ? null : new NamedRun(world, this);
+        starts++;
+        world.started(starting);
+        if (named != null) {
+            named.start(starting, application);
+        }
+    }
+
+    SimulatedNode open(CorrosionOptions options, NodeRun starting, @Nullable SeedRegistry registry) {
         try {
             SimulatedNode node = SimulatedNode.start(
-                    world.options(this),
+                    options,
                     world.settings().snapshotVersions(),
                     world.settings().snapshotBytes(),
                     world.settings().skippedVersions(),
-                    starting);
+                    starting,
+                    registry);
             starting.started(node);
-            process = starting;
-            starts++;
-            world.started(starting);
+            return node;
         } catch (CorrosionException e) {
             throw new AssertionError(this + " does not start", e);
         }
     }
 
+    /** Returns the named database of the last start. */
+    NamedRun named() {
+        return Objects.requireNonNull(named);
+    }
+
+    /** Returns the node of the named database, or null if none is open. */
+    @Nullable NodeRun runningNamed() {
+        return named == null ? null : named.running();
+    }
+
+    /** Returns the file of a named database. */
+    Path file(String name) {
+        return directory.resolve("databases").resolve(name).resolve("corrosion.db");
+    }
+
     CorrosionOptions.Builder options() {
         return CorrosionOptions.builder()
                 .database(file())
-                .name("node" + number)
+                .name(Objects.requireNonNullElse(name, "node" + number))
                 .host("127.0.0.1")
                 .port(address.getPort())
                 .waitForSync(waitForSync)
@@ -112,22 +160,30 @@ final class Machine {
     }
 
     /** Leaves the cluster and stops. */
-    @SuppressWarnings("FutureReturnValueIgnored") // leaving does not fail
     void leave() {
         NodeRun leaving = process;
         if (leaving != null) {
             world.log.note(this + " leaves");
             isLeaving = true;
-            leaving.node().leave().thenRun(() -> {
-                if (process == leaving) {
-                    world.stopping(leaving);
-                    leaving.stop();
-                    process = null;
-                    isLeaving = false;
-                    world.stopped(leaving);
-                }
-            });
+            if (named == null) {
+                leave(leaving);
+            } else {
+                named.leave(() -> leave(leaving));
+            }
         }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // leaving does not fail
+    private void leave(NodeRun leaving) {
+        leaving.node().leave().thenRun(() -> {
+            if (process == leaving) {
+                world.stopping(leaving);
+                leaving.stop();
+                process = null;
+                isLeaving = false;
+                world.stopped(leaving);
+            }
+        });
     }
 
     /** @param kept share of the unflushed data that survives: 1 if only the process dies, less after a power failure */
@@ -135,6 +191,9 @@ final class Machine {
         NodeRun dying = process;
         if (dying != null) {
             world.log.note(this + " crashes");
+            if (named != null) {
+                named.crash(kept);
+            }
             world.stopping(dying);
             process = null;
             isLeaving = false;
@@ -145,8 +204,13 @@ final class Machine {
 
     /** Replaces its disk by an empty one. The node must not be running. */
     void wipe() {
-        try (Stream<Path> files = Files.list(directory)) {
-            for (Path file : files.toList()) {
+        wipe(directory);
+    }
+
+    /** Deletes all that a directory contains. */
+    static void wipe(Path emptied) {
+        try (Stream<Path> files = Files.walk(emptied)) {
+            for (Path file : files.skip(1).sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
         } catch (IOException e) {
@@ -156,9 +220,9 @@ final class Machine {
 
     /** Returns copies of the files of the database. The node must not be running. */
     List<Backup> backUp() {
-        try (Stream<Path> files = Files.list(directory)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             List<Backup> copies = new ArrayList<>();
-            for (Path file : files.sorted().toList()) {
+            for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                 copies.add(new Backup(file, Files.readAllBytes(file)));
             }
             return copies;
@@ -172,6 +236,7 @@ final class Machine {
         wipe();
         try {
             for (Backup copy : copies) {
+                Files.createDirectories(copy.file().getParent());
                 Files.write(copy.file(), copy.content());
             }
         } catch (IOException e) {

@@ -6,6 +6,7 @@ import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.SimulatedDatabase;
 import dev.corrosion.transport.Transport;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -24,6 +25,7 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
 
     private final World world;
     private final Machine machine;
+    private final InetSocketAddress address;
     private final String schema;
     private Duration skew;
     private final Clock clock;
@@ -43,7 +45,8 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
 
     long flushes;
 
-    NodeRun(World world, Machine machine) {
+    NodeRun(World world, Machine machine, InetSocketAddress address) {
+        this.address = address;
         this.world = world;
         this.machine = machine;
         this.schema = machine.schema;
@@ -68,6 +71,11 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
         return machine;
     }
 
+    /** Returns whether it is the node of a named database. */
+    boolean isNamed() {
+        return !address.equals(machine.address);
+    }
+
     /** Returns whether it was started with this schema. */
     boolean isOf(String wanted) {
         return schema.equals(wanted);
@@ -76,6 +84,15 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
     /** Sets the clock of the running process to that of its machine. */
     void adjustClock() {
         skew = machine.skew;
+        NodeRun named = machine.runningNamed();
+        if (named != null) {
+            named.skew = skew;
+        }
+    }
+
+    /** Keeps the writer of its database from its next task for some time. */
+    void occupyWriter(Duration duration) {
+        writer.busy(duration.toNanos());
     }
 
     boolean isDead() {
@@ -95,7 +112,7 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
      */
     void crash(double kept) {
         dead = true;
-        world.network.unplug(machine.address);
+        world.network.unplug(address);
         database().crash(kept);
         if (journal != null) {
             journal.crash(kept);
@@ -139,7 +156,7 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
 
     @Override
     public long seed() {
-        return ((long) machine.address.hashCode() << Integer.SIZE) + machine.starts();
+        return ((long) address.hashCode() << Integer.SIZE) + machine.starts();
     }
 
     @Override
@@ -156,7 +173,7 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
 
     @Override
     public Transport openTransport(ActorId self) {
-        return world.network.open(self, machine.address, machine.software, newThread());
+        return world.network.open(self, address, machine.software, newThread());
     }
 
     @Override

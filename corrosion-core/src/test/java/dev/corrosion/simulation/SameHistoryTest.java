@@ -47,6 +47,8 @@ class SameHistoryTest {
             selectClass(LoneNodeTest.class),
             selectIteration(selectMethod(RolloutTest.class, "replacedNodesAreAvailableWithAllRowsOnly", "long"), 0),
             selectMethod(RowExpiryTest.class, "oneNodeDeletesAndAnotherTakesOver"),
+            selectMethod(NamedDatabaseTest.class, "scalingFromTwoToOneDoesNotStopExpiry"),
+            selectMethod(TableMoveTest.class, "waitsForAnInstanceThatIgnores"),
             selectClass(LongAbsenceTest.class),
             selectClass(WholeRowsTest.class));
 

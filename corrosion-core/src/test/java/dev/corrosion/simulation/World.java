@@ -78,6 +78,7 @@ final class World {
         Machine machine = new Machine(this, number, disk);
         machines.add(machine);
         links.assignRegion(machine.address, number % settings.regions());
+        links.share(machine.namedAddress, machine.address);
         return machine;
     }
 
@@ -120,7 +121,7 @@ final class World {
 
     @Nullable Machine machineAt(InetSocketAddress address) {
         return machines.stream()
-                .filter(machine -> machine.address.equals(address))
+                .filter(machine -> machine.address.equals(address) || machine.namedAddress.equals(address))
                 .findFirst()
                 .orElse(null);
     }

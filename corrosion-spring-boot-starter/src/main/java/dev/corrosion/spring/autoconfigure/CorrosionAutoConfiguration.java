@@ -3,6 +3,7 @@ package dev.corrosion.spring.autoconfigure;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.named.DatabaseLayout;
 import dev.corrosion.spring.CorrosionConversions;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.CorrosionJson;
@@ -11,7 +12,6 @@ import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.spring.SchemaReloader;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseBackups;
-import dev.corrosion.spring.autoconfigure.databases.DatabaseLayout;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.databases.OnNamedDatabaseCondition;
 import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
@@ -161,7 +161,7 @@ public final class CorrosionAutoConfiguration {
                 contributedSchema,
                 customizers,
                 CorrosionOptions.Builder::build);
-        DatabaseLayout layout = new DatabaseLayout(database, properties.schema().locations(), resources);
+        DatabaseLayout layout = database.layout(properties.schema().locations(), resources);
         NamedDatabases databases = named.getIfAvailable(() -> new NamedDatabases(corrosion));
         return new SchemaReloader(
                 databases.databases().global(),
@@ -185,7 +185,7 @@ public final class CorrosionAutoConfiguration {
             CorrosionOpener opener,
             ConfigurableApplicationContext context) {
         TestIsolation.of(context.getEnvironment()).ifPresent(test -> test.opens(options.database()));
-        DatabaseLayout layout = new DatabaseLayout(database, properties.schema().locations(), context);
+        DatabaseLayout layout = database.layout(properties.schema().locations(), context);
         CorrosionOptions global = layout.global(options);
         String own = database.own();
         boolean dryRun = properties.schema().dryRun();

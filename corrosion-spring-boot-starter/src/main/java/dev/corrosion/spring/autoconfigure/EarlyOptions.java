@@ -3,7 +3,6 @@ package dev.corrosion.spring.autoconfigure;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Internal;
 import dev.corrosion.spring.CorrosionSchema;
-import dev.corrosion.spring.autoconfigure.databases.DatabaseLayout;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import java.nio.file.Path;
@@ -59,10 +58,8 @@ public final class EarlyOptions {
                         Stream.of(schema),
                         Stream.of(builder -> builder.allowDestructiveSchema(false)),
                         CorrosionOptions.Builder::build);
-        return new DatabaseLayout(
-                        DatabaseProperties.of(binder),
-                        properties.schema().locations(),
-                        new PathMatchingResourcePatternResolver(resources))
+        return DatabaseProperties.of(binder)
+                .layout(properties.schema().locations(), new PathMatchingResourcePatternResolver(resources))
                 .global(options);
     }
 

@@ -5,32 +5,40 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.internal.OpeningException;
+import dev.corrosion.named.DatabaseLayout;
+import dev.corrosion.named.NamedDatabase;
+import dev.corrosion.named.NamedDatabaseException;
+import dev.corrosion.named.NamedNode;
 import dev.corrosion.spring.CorrosionDatabases;
-import dev.corrosion.spring.autoconfigure.databases.DatabaseLayout;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
-import dev.corrosion.spring.autoconfigure.databases.NamedDatabaseException;
-import dev.corrosion.spring.autoconfigure.databases.NamedNode;
 import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
 import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
+import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import reactor.core.scheduler.Schedulers;
 
 /** Owns the nodes of the named databases, or the client of one. They start after the global node, and stop before it. */
 final class NamedDatabases implements SmartLifecycle, AutoCloseable {
 
+    private static final Logger log = LoggerFactory.getLogger(NamedDatabases.class);
+
     private final Corrosion global;
     private final Map<String, Corrosion> opened = new LinkedHashMap<>();
-    private final Map<String, NamedNode> nodes = new HashMap<>();
+    private final Map<String, NamedNode> nodes = new ConcurrentHashMap<>();
 
     NamedDatabases(Corrosion global) {
         this.global = global;
@@ -45,7 +53,7 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
             @Nullable SslBundles bundles,
             ConfigurableApplicationContext context) {
         DatabaseProperties named = DatabaseProperties.of(Binder.get(context.getEnvironment()));
-        DatabaseLayout layout = new DatabaseLayout(named, properties.schema().locations(), context);
+        DatabaseLayout layout = named.layout(properties.schema().locations(), context);
         boolean isTest = TestIsolation.of(context.getEnvironment()).isPresent();
         CorrosionProperties.Readiness readiness = properties.readiness();
         boolean failsAlone =
@@ -59,7 +67,15 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
                     BundlePasswords.requireResolved(Binder.get(context.getEnvironment()), bundle);
                 }
                 CertificateSource certificates = bundle == null ? null : new BundleCertificates(bundle, bundles);
-                NamedNode node = new NamedNode(name, global, application, named, readiness.timeout(), failsAlone);
+                NamedDatabase database = new NamedDatabase(
+                        name,
+                        global,
+                        named.existingTables(),
+                        named.forget(),
+                        readiness.timeout(),
+                        failsAlone,
+                        Schedulers.boundedElastic(),
+                        new SecureRandom());
                 Supplier<Corrosion> open = () -> {
                     CorrosionOptions.Builder options =
                             layout.named(application, name).port(isTest && !name.equals(named.own()) ? 0 : held.port());
@@ -68,14 +84,11 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
                                 .acceptedSecrets(held.acceptedSecrets())
                                 .certificates(certificates);
                     }
-                    return open(
-                            name,
-                            () -> node.open(
-                                    besideGlobal(options, application, global),
-                                    (all, holders) -> opener.openNamed(name, all, holders)));
+                    NamedNode node = new NamedNode(database, besideGlobal(options, application, global));
+                    databases.nodes.put(name, node);
+                    return start(name, node, name.equals(named.own()), opener);
                 };
-                databases.nodes.put(name, node);
-                databases.add(name, new RestartableCorrosion(open, context::isClosed, node::pending));
+                databases.add(name, new RestartableCorrosion(open, context::isClosed));
             }
             return databases;
         } catch (RuntimeException e) {
@@ -93,6 +106,25 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
             options.advertisedHost(host);
         }
         return !application.secured() && cluster.host() == null ? options.host(host) : options;
+    }
+
+    /** The application's own database has the data when this returns; a held one gets it in the background. */
+    private static Corrosion start(String name, NamedNode node, boolean isOwn, CorrosionOpener opener) {
+        CorrosionOptions options = Objects.requireNonNull(node.options().block());
+        Corrosion opened = open(name, () -> opener.openNamed(name, options, node.registry()));
+        try {
+            (isOwn ? node.start(opened) : node.startInBackground(opened)).block();
+            log.info(
+                    "Database {} started on port {}, in {}",
+                    name,
+                    opened.status().address().getPort(),
+                    options.database());
+            return opened;
+        } catch (RuntimeException e) {
+            opened.close();
+            node.abandon();
+            throw e;
+        }
     }
 
     private static Corrosion open(String name, Supplier<Corrosion> opener) {
@@ -117,23 +149,20 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
         return new CorrosionDatabases(global, opened);
     }
 
-    /** Returns whether other holders of a database may have had newer data when it was opened. */
-    boolean hasOtherHolders(String name) {
-        NamedNode node = nodes.get(name);
-        return node != null && node.hasOtherHolders();
-    }
-
     /** Returns what applies the schema files of each database again. */
     Map<String, Supplier<SchemaPlan>> reloaders(DatabaseLayout layout, Supplier<CorrosionOptions> application) {
         Map<String, Supplier<SchemaPlan>> reloaders = new HashMap<>();
-        nodes.forEach((name, node) -> reloaders.put(name, () -> {
-            CorrosionOptions now = application.get();
-            Corrosion corrosion = Objects.requireNonNull(opened.get(name));
-            List<CorrosionOptions.SchemaSource> schema = layout.schema(now, name);
-            SchemaPlan plan = corrosion.migrate(schema, now.allowDestructiveSchema());
-            node.reloaded(corrosion, schema);
-            return plan;
-        }));
+        nodes.keySet()
+                .forEach(name -> reloaders.put(name, () -> {
+                    CorrosionOptions now = application.get();
+                    Corrosion corrosion = Objects.requireNonNull(opened.get(name));
+                    List<CorrosionOptions.SchemaSource> schema = layout.schema(now, name);
+                    SchemaPlan plan = corrosion.migrate(schema, now.allowDestructiveSchema());
+                    Objects.requireNonNull(nodes.get(name))
+                            .reloaded(corrosion, schema)
+                            .block();
+                    return plan;
+                }));
         return reloaders;
     }
 

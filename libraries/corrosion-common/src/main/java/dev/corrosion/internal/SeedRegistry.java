@@ -44,11 +44,6 @@ public interface SeedRegistry extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Returns whether the named database is still being filled, so that no row may expire. Does not block. */
-    default boolean isFilling() {
-        return false;
-    }
-
     /** Returns warnings for the status of the node. Does not block. */
     default List<String> warnings() {
         return List.of();

@@ -3,7 +3,10 @@ package dev.corrosion.spring.autoconfigure.databases;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Secrets;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.named.DatabaseLayout;
+import dev.corrosion.named.ExistingTables;
 import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
+import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +14,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.core.io.support.ResourcePatternResolver;
 
 /**
  * Configuration properties of named databases, which only their holders store and receive.
@@ -41,16 +45,6 @@ public record DatabaseProperties(
 
     private static final int MAX_HELD = 64;
     private static final int MAX_PORT = 0xffff;
-
-    /** Treatment of rows in the global database. */
-    public enum ExistingTables {
-        /** The database is not used, and an application does not start. */
-        REFUSE,
-        /** The rows are copied once, with what shared listeners have handled. */
-        MOVE,
-        /** The rows belong to another application, and the table begins empty. */
-        IGNORE
-    }
 
     /**
      * A named database.
@@ -144,6 +138,20 @@ public record DatabaseProperties(
             all.add(next);
         }
         return all;
+    }
+
+    /** Checks the properties. The schema files of a database are in a folder: {@code schema/name/*.sql} for {@code schema/*.sql}. */
+    public DatabaseLayout layout(List<String> locations, ResourcePatternResolver resources) {
+        return new DatabaseLayout(own(), !all().isEmpty(), folder -> {
+            List<String> inFolder = new ArrayList<>();
+            for (String location : locations) {
+                int file = Math.max(location.lastIndexOf('/'), location.indexOf(':')) + 1;
+                if (location.indexOf('*', file) >= 0 && !location.contains("**")) {
+                    inFolder.add(location.substring(0, file) + folder + "/" + location.substring(file));
+                }
+            }
+            return new SchemaFiles(resources).read(inFolder);
+        });
     }
 
     /** Omits the secrets. */

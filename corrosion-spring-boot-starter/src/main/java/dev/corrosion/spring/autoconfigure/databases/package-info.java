@@ -1,4 +1,4 @@
-/** The nodes of named databases: their options, their holders, and the tables that move to them. */
+/** The properties and the backups of named databases. */
 @Internal
 @NullMarked
 package dev.corrosion.spring.autoconfigure.databases;

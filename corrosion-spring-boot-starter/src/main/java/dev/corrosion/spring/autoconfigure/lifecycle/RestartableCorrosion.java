@@ -57,7 +57,6 @@ public final class RestartableCorrosion implements Corrosion, WriteSubmitter, Sm
 
     private final Supplier<Corrosion> opener;
     private final BooleanSupplier endsForGood;
-    private final Supplier<Optional<String>> pending;
     private final Sinks.Many<Optional<Corrosion>> nodes = Sinks.many().replay().latest();
     private final RestartableOperations operations =
             new RestartableOperations(() -> current().operations());
@@ -74,13 +73,6 @@ public final class RestartableCorrosion implements Corrosion, WriteSubmitter, Sm
      * @param endsForGood returns whether a stop is followed by {@link #close}
      */
     public RestartableCorrosion(Supplier<Corrosion> opener, BooleanSupplier endsForGood) {
-        this(opener, endsForGood, Optional::empty);
-    }
-
-    /** @param pending returns a reason for which the node is unavailable although it may not say so itself */
-    public RestartableCorrosion(
-            Supplier<Corrosion> opener, BooleanSupplier endsForGood, Supplier<Optional<String>> pending) {
-        this.pending = pending;
         this.opener = opener;
         this.endsForGood = endsForGood;
         start();
@@ -239,7 +231,7 @@ public final class RestartableCorrosion implements Corrosion, WriteSubmitter, Sm
     @Override
     public Optional<String> unavailable() {
         Corrosion open = node;
-        return open == null ? Optional.empty() : pending.get().or(open::unavailable);
+        return open == null ? Optional.empty() : open.unavailable();
     }
 
     @Override

@@ -4,7 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.InsecureClusterException;
 import dev.corrosion.SchemaException;
 import dev.corrosion.UnusableSecretException;
-import dev.corrosion.spring.autoconfigure.databases.NamedDatabaseException;
+import dev.corrosion.named.NamedDatabaseException;
 import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
 import dev.corrosion.spring.autoconfigure.lifecycle.SchemaDryRunException;
 import dev.corrosion.spring.listener.InvalidListenerException;

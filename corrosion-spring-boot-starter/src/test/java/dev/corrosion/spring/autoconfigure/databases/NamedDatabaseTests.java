@@ -11,8 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.Corrosion;
-import dev.corrosion.Statement;
 import dev.corrosion.spring.SchemaReloader;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
 import dev.corrosion.spring.actuate.CorrosionMetrics;
@@ -179,26 +177,6 @@ class NamedDatabaseTests {
         cluster.stop(first);
 
         assertThat(items(cluster.start("shop-2", ORDERS, SHOP))).containsExactly("tea");
-    }
-
-    @Test
-    void removesEntriesOfAbsentHoldersAndRestoresItsOwn() {
-        ConfigurableApplicationContext shop = cluster.start("shop-1", ORDERS, SHOP);
-        Corrosion global = global(shop);
-        global.write(Statement.of("DELETE FROM named_database_holders"));
-        await().until(() ->
-                values(global, "SELECT has_data FROM named_database_holders").equals(List.of(1L)));
-
-        try (Holders holders = new Holders("other", global, List.of(), List::of, () -> false)) {
-            holders.follow(own(shop), true);
-            global.write(Statement.of(
-                    "INSERT INTO named_database_holders VALUES ('other', 'a', '0', 'gone', '127.0.0.1', 1, 1)"));
-            List<Holders.Entry> before = holders.all();
-            holders.maintain(true);
-
-            assertThat(before).hasSize(2);
-            assertThat(holders.all()).hasSize(1).doesNotContainAnyElementsOf(before);
-        }
     }
 
     @Test

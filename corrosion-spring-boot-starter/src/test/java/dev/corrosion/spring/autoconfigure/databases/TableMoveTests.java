@@ -146,6 +146,25 @@ class TableMoveTests {
 
     @Test
     @Tag("long")
+    void movesWithoutTriggersAfterIgnore() {
+        String schema = ORDERS + """
+                CREATE TABLE outbox (id INTEGER PRIMARY KEY);
+                CREATE TRIGGER ordered AFTER INSERT ON orders BEGIN INSERT INTO outbox VALUES (new.id); END;
+                """;
+        ConfigurableApplicationContext former = cluster.start("shop-1", schema);
+        write(former, MANY + "INSERT INTO orders (id, item) SELECT i, 'tea' FROM n");
+        write(former, "DELETE FROM outbox");
+        cluster.stop(former);
+        cluster.stop(cluster.start("shop-1", schema, SHOP, "corrosion.database.existing-tables=ignore"));
+
+        ConfigurableApplicationContext moved = cluster.start("shop-1", schema, SHOP, MOVE);
+
+        assertThat(values(own(moved), "SELECT (SELECT count(*) FROM orders), count(*) FROM outbox"))
+                .containsExactly(1500L, 0L);
+    }
+
+    @Test
+    @Tag("long")
     void waitsForTheFormerReleaseAndReportsLaterWrites() {
         ConfigurableApplicationContext former = cluster.start("shop-1", ORDERS);
         ConfigurableApplicationContext other = cluster.start("import-1", ORDERS);

@@ -1,15 +1,14 @@
-package dev.corrosion.spring.autoconfigure.databases;
+package dev.corrosion.named;
 
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.internal.DatabaseNames;
-import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import org.springframework.core.io.support.ResourcePatternResolver;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Derives the options of the global node and of the named ones from those of the application. */
 public final class DatabaseLayout {
@@ -17,28 +16,34 @@ public final class DatabaseLayout {
     /** Schema sources that stay in the global database. */
     private static final Set<String> GLOBAL_SOURCES = Set.of("corrosion-discovery", "corrosion-config");
 
-    private final DatabaseProperties properties;
-    private final List<String> locations;
-    private final SchemaFiles files;
+    private final @Nullable String own;
+    private final boolean isUsed;
+    private final Function<String, List<CorrosionOptions.SchemaSource>> folders;
 
-    public DatabaseLayout(DatabaseProperties properties, List<String> locations, ResourcePatternResolver resources) {
-        this.properties = properties;
-        this.locations = locations;
-        this.files = new SchemaFiles(resources);
+    /**
+     * @param own name of the application's database; null for the global one
+     * @param isUsed whether the process holds any named database
+     * @param folders reads the schema files in the folder of a database
+     */
+    public DatabaseLayout(
+            @Nullable String own, boolean isUsed, Function<String, List<CorrosionOptions.SchemaSource>> folders) {
+        this.own = own;
+        this.isUsed = isUsed;
+        this.folders = folders;
     }
 
     /** Returns the options of the global node, which are those of the application if it has no named databases. */
     public CorrosionOptions global(CorrosionOptions application) {
-        if (properties.all().isEmpty()) {
+        if (!isUsed) {
             return application;
         }
-        boolean hasOwn = properties.own() != null;
+        boolean hasOwn = own != null;
         CorrosionOptions.Builder options = like(application);
         application.schema().stream()
                 .filter(source -> !hasOwn || GLOBAL_SOURCES.contains(source.name()))
                 .forEach(options::schema);
         if (hasOwn) {
-            folder(DatabaseNames.GLOBAL).forEach(options::schema);
+            folders.apply(DatabaseNames.GLOBAL).forEach(options::schema);
             // A node that was never in a cluster would delete the tables that are still to be moved.
             options.allowDestructiveSchema(application.allowDestructiveSchema()
                     && !application.cluster().bootstrap().isEmpty());
@@ -49,21 +54,21 @@ public final class DatabaseLayout {
     /** Returns the options of a named node, without seed nodes. Its security is that of the cluster. */
     public CorrosionOptions.Builder named(CorrosionOptions application, String name) {
         CorrosionOptions.Builder options = like(application)
-                .database(file(application, name))
+                .database(application
+                        .database()
+                        .resolveSibling("databases")
+                        .resolve(name)
+                        .resolve(DatabaseNames.FILE))
                 .clusterId(clusterId(application.cluster().id(), name))
                 .bootstrap(List.of());
         schema(application, name).forEach(options::schema);
         return options;
     }
 
-    static Path file(CorrosionOptions application, String name) {
-        return application.database().resolveSibling("databases").resolve(name).resolve(DatabaseNames.FILE);
-    }
-
     /** Returns what this node declares in a named database. */
     public List<CorrosionOptions.SchemaSource> schema(CorrosionOptions application, String name) {
         List<CorrosionOptions.SchemaSource> schema =
-                new ArrayList<>(name.equals(properties.own()) ? application.schema() : folder(name));
+                new ArrayList<>(name.equals(own) ? application.schema() : folders.apply(name));
         schema.removeIf(source -> GLOBAL_SOURCES.contains(source.name()));
         schema.add(TableMove.SCHEMA);
         return schema;
@@ -74,18 +79,6 @@ public final class DatabaseLayout {
                 .toString()
                 .substring(0, 8);
         return "database " + name + (global.isEmpty() ? "" : " of " + cluster);
-    }
-
-    /** Reads the files in a folder beside the schema files: {@code schema/name/*.sql} for {@code schema/*.sql}. */
-    private List<CorrosionOptions.SchemaSource> folder(String name) {
-        List<String> inFolder = new ArrayList<>();
-        for (String location : locations) {
-            int file = Math.max(location.lastIndexOf('/'), location.indexOf(':')) + 1;
-            if (location.indexOf('*', file) >= 0 && !location.contains("**")) {
-                inFolder.add(location.substring(0, file) + name + "/" + location.substring(file));
-            }
-        }
-        return files.read(inFolder);
     }
 
     /** Copies everything but the schema. */

@@ -1,4 +1,4 @@
-package dev.corrosion.spring.autoconfigure.databases;
+package dev.corrosion.named;
 
 import dev.corrosion.CorrosionException;
 
