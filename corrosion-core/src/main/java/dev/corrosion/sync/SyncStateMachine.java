@@ -252,7 +252,7 @@ public final class SyncStateMachine {
                 "this node reaches none of its seed nodes. If it is the only node, remove corrosion.cluster.bootstrap";
             case UNKNOWN, NONE ->
                 "this node was restored or has had other members, which may have newer data. It counts as the only node"
-                        + " when it has met none for corrosion.cluster.membership.retention: lower that if it is the only one";
+                        + " when it has met none for corrosion.cluster.membership.retention. If it is, run it once with that set to 1s";
         };
     }
 

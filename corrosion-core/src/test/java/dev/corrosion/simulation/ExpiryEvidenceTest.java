@@ -130,6 +130,27 @@ class ExpiryEvidenceTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shortRetentionEndsTheWaitOfARestoredNodeForGood(boolean hadMembers) {
+        cluster.start(SCHEMA, hadMembers ? new Machine[] {a, b, c} : new Machine[] {a});
+        world.machines.forEach(machine -> machine.crash(1));
+        a.restore(a.backUp().stream()
+                .filter(copy -> !copy.file().toString().endsWith(".actor"))
+                .toList());
+        cluster.start(SCHEMA, a);
+        assertThat(expires(a)).isFalse();
+
+        world.membership =
+                MembershipOptions.builder().retention(Duration.ofSeconds(1)).build();
+        cluster.start(SCHEMA, a);
+        run(60);
+        world.membership = MembershipOptions.builder().build();
+        cluster.start(SCHEMA, a);
+
+        assertThat(expires(a)).isTrue();
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"before", "after"})
     void clockThatIsAheadDeletesNothingWhenThePeerHasLeft(String setWrong) {
         a.skew = Duration.ofHours(setWrong.equals("before") ? 2 : 0);

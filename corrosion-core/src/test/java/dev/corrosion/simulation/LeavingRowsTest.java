@@ -288,7 +288,7 @@ class LeavingRowsTest {
 
     private void restartWithSilentSeed() {
         app.stop(0);
-        app.joinTimeout = 10;
+        app.awaitSilentSeeds();
         app.start(0, "shop");
         app.run(1);
     }

@@ -187,9 +187,7 @@ class ListenerNamesTest {
 
     @Test
     void instanceThatStopsWithoutANameGivesNoRowsToAnotherApplication() {
-        app.joinTimeout = 10;
-        app.machine(0).crash(1);
-        app.machine(0).seeds = null; // so that it waits for the others
+        app.awaitSilentSeeds();
         app.start(0, "audit");
         app.run(1);
         app.pay(1, 1);

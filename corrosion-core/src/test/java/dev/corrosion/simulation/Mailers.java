@@ -43,7 +43,7 @@ final class Mailers implements AutoCloseable {
     boolean isFailing;
 
     /** Seconds for which a listener on the first machine waits for another node. */
-    int joinTimeout;
+    private int joinTimeout;
 
     /** Texts of the statements that listeners have written. */
     final Set<String> written = new HashSet<>();
@@ -75,6 +75,15 @@ final class Mailers implements AutoCloseable {
 
     Machine machine(int number) {
         return world.machines.get(number);
+    }
+
+    /** Gives the first machine seed nodes that do not answer, for which its next listener waits 10 s. */
+    void awaitSilentSeeds() {
+        joinTimeout = 10;
+        if (machine(0).seeds != null) {
+            machine(0).crash(1);
+            machine(0).seeds = null;
+        }
     }
 
     ApplicationDelivery start(int number, String group) {

@@ -61,6 +61,7 @@ public final class BackupSchedule implements SmartLifecycle {
      * @deprecated the node knows whether it belongs to a cluster
      */
     @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public BackupSchedule(Corrosion corrosion, BackupProperties properties, boolean hasSeeds, Clock clock) {
         this(corrosion, properties, clock);
     }

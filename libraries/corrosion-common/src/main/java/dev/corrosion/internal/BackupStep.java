@@ -14,7 +14,7 @@ public enum BackupStep {
     /** Time in which a node may catch up, or a current one that shares the directory may make the backup. */
     public static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    /** @param waited time since the node has found the backup due */
+    /** Returns the step of a node that has found the backup due for this long. */
     public static BackupStep of(SyncState state, Duration waited) {
         return switch (state.phase()) {
             case JOINING, PREPARING, UNCONNECTED -> WAIT;
