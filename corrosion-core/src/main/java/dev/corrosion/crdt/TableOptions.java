@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.Statement;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
@@ -30,15 +31,19 @@ public record TableOptions(
     /**
      * Returns the SQL for the second since 1970 at which a row expires; null if rows do not expire. A number is a time in
      * seconds or milliseconds only from 2001 on, so that neither is taken for the other, or a duration for a time.
+     *
+     * <p>A TEXT column stores numbers as text. The comparison with the CAST finds those, since it converts only a text that is
+     * a number as a whole.
      */
     public @Nullable String expiry() {
         String invalid = String.valueOf(MAX_EXPIRY + 1);
         return expiresAt == null
                 ? null
                 : ("CASE WHEN typeof(?) = 'text' AND ? GLOB '[0-9][0-9][0-9][0-9]-*' THEN coalesce(unixepoch(?), "
-                                + invalid + ") WHEN ? IS NULL OR ? IN (0, '') THEN NULL"
-                                + " WHEN typeof(?) IN ('text', 'blob') OR ? < 1000000000 THEN " + invalid
-                                + " WHEN ? < 1000000000000 THEN ? ELSE ? / 1000 END")
+                                + invalid + ") WHEN ? IS NULL OR ? = '' THEN NULL"
+                                + " WHEN CAST(? AS NUMERIC) <> ? THEN " + invalid + " WHEN ? + 0 = 0 THEN NULL"
+                                + " WHEN ? + 0 < 1000000000 THEN " + invalid
+                                + " WHEN ? + 0 < 1000000000000 THEN ? + 0 ELSE ? / 1000 END")
                         .replace("?", expiresAt);
     }
 
@@ -51,16 +56,20 @@ public record TableOptions(
         return (latestWriteWins ? "t" : "f") + (expiresAt == null ? "" : expiresAt);
     }
 
+    /** Returns a query of the options of one table, for {@link #decode}. It has no row if the table has none. */
+    public static Statement query(String table) {
+        return Statement.of("SELECT value FROM __corrosion_meta WHERE name = ? COLLATE NOCASE", PREFIX + table);
+    }
+
+    public static TableOptions decode(String value) {
+        return new TableOptions(value.startsWith("t"), value.length() > 1 ? value.substring(1) : null);
+    }
+
     /** Returns the options of the tables that have some. */
     public static Map<String, TableOptions> read(Connection connection) throws SQLException {
         Map<String, TableOptions> all = new HashMap<>();
         String select = "SELECT name, value FROM __corrosion_meta WHERE name GLOB '" + PREFIX + "*'";
-        PlainSql.forEach(connection, select, rows -> {
-            String value = rows.getString(2);
-            all.put(
-                    rows.getString(1).substring(PREFIX.length()),
-                    new TableOptions(value.startsWith("t"), value.length() > 1 ? value.substring(1) : null));
-        });
+        PlainSql.forEach(connection, select, rows -> all.put(rows.getString(1).substring(PREFIX.length()), decode(rows.getString(2))));
         return all;
     }
 

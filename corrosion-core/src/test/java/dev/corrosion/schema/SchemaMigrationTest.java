@@ -1,5 +1,6 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.crdt.TableOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +20,21 @@ class SchemaMigrationTest extends SchemaTestBase {
 
     SchemaMigrationTest(@TempDir Path directory) {
         super(directory);
+    }
+
+    @Test
+    void replacesTheExpiryIndexOfAnotherVersionWithoutBeingAllowedToDestroy() {
+        String schema = "CREATE TABLE s (k TEXT PRIMARY KEY, v TEXT /* @corrosion expires-at v */)";
+        migrate(schema);
+        write("INSERT INTO s VALUES ('a', 1500000000)");
+        executeInShell("DROP INDEX corrosion_expiry_s", "CREATE INDEX corrosion_expiry_s ON s (unixepoch(v))");
+
+        migrate(schema);
+
+        String expiry = TableOptions.NONE.expiringAt("v").expiry();
+        assertThat(query("SELECT k FROM s INDEXED BY corrosion_expiry_s WHERE " + expiry + " = 1500000000")).hasSize(1);
+        assertThat(query("EXPLAIN QUERY PLAN SELECT k FROM s WHERE " + expiry + " < 1600000000").toString())
+                .contains("SEARCH s USING INDEX corrosion_expiry_s");
     }
 
     @Test
