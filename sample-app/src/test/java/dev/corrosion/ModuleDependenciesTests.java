@@ -115,7 +115,16 @@ class ModuleDependenciesTests {
                             "dev.corrosion.console.autoconfigure",
                             "dev.corrosion.postgres.autoconfigure",
                             "dev.corrosion.dns.autoconfigure")),
-            Map.entry("cli", Set.of("dev.corrosion.client.diagnosis", "dev.corrosion.client", "dev.corrosion.tls")),
+            Map.entry(
+                    "cli",
+                    Set.of(
+                            "dev.corrosion.client.diagnosis",
+                            "dev.corrosion.client",
+                            "dev.corrosion.tls",
+                            "dev.corrosion.crdt.TableOptions",
+                            "dev.corrosion.crdt.replica.ParkedValues",
+                            "dev.corrosion.store.DatabaseLock",
+                            "dev.corrosion.store.SqlErrors")),
             Map.entry(
                     "test",
                     Set.of(

@@ -69,7 +69,10 @@ public record TableOptions(
     public static Map<String, TableOptions> read(Connection connection) throws SQLException {
         Map<String, TableOptions> all = new HashMap<>();
         String select = "SELECT name, value FROM __corrosion_meta WHERE name GLOB '" + PREFIX + "*'";
-        PlainSql.forEach(connection, select, rows -> all.put(rows.getString(1).substring(PREFIX.length()), decode(rows.getString(2))));
+        PlainSql.forEach(
+                connection,
+                select,
+                rows -> all.put(rows.getString(1).substring(PREFIX.length()), decode(rows.getString(2))));
         return all;
     }
 

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.crdt.replica.Replica;
+import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.node.antientropy.SyncMarks;
@@ -12,6 +13,7 @@ import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.sql.InsertStatement;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sync.InitialSync;
 import dev.corrosion.sync.SyncStateMachine;
 import java.sql.Connection;
@@ -19,6 +21,7 @@ import java.sql.SQLException;
 import java.time.Clock;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +62,9 @@ record StartupState(
         if (named || !options.cluster().bootstrap().isEmpty()) {
             InsertStatement.markClustered(connection);
         }
+        label(
+                connection,
+                named ? DatabaseNames.ofDirectory(options.database().resolveSibling("")) : DatabaseNames.GLOBAL);
         PartialVersions.createTable(connection);
         Ledger.createTables(connection);
         if (replica.own().previous().isPresent()) {
@@ -85,6 +91,13 @@ record StartupState(
                 TombstoneCollector.State.load(connection, replica, ledger, clock),
                 SyncMarks.isJoining(connection),
                 SyncMarks.load(connection, others, replica.own().isCopy()));
+    }
+
+    /** Records which database this is, so that a backup of it is not restored into another one. */
+    private static void label(Connection connection, @Nullable String name) throws SQLException {
+        if (name != null) {
+            PlainSql.update(connection, "REPLACE INTO __corrosion_meta VALUES (?, ?)", DatabaseNames.LABEL, name);
+        }
     }
 
     /** Returns what the database has had of a cluster. */

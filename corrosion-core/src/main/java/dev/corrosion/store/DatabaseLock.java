@@ -7,6 +7,7 @@ import dev.corrosion.internal.OpeningException.Reason;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -40,6 +41,11 @@ public final class DatabaseLock implements AutoCloseable {
             }
             return true;
         }
+    }
+
+    /** Like {@link #isTaken}, but creates no files. */
+    public static boolean isInUse(Path database) {
+        return Files.exists(database.resolveSibling(database.getFileName() + ".lock")) && isTaken(database);
     }
 
     static DatabaseLock take(Path database) {

@@ -1,6 +1,5 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.crdt.TableOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import dev.corrosion.SchemaException;
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.TableOptions;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,8 +32,10 @@ class SchemaMigrationTest extends SchemaTestBase {
         migrate(schema);
 
         String expiry = TableOptions.NONE.expiringAt("v").expiry();
-        assertThat(query("SELECT k FROM s INDEXED BY corrosion_expiry_s WHERE " + expiry + " = 1500000000")).hasSize(1);
-        assertThat(query("EXPLAIN QUERY PLAN SELECT k FROM s WHERE " + expiry + " < 1600000000").toString())
+        assertThat(query("SELECT k FROM s INDEXED BY corrosion_expiry_s WHERE " + expiry + " = 1500000000"))
+                .hasSize(1);
+        assertThat(query("EXPLAIN QUERY PLAN SELECT k FROM s WHERE " + expiry + " < 1600000000")
+                        .toString())
                 .contains("SEARCH s USING INDEX corrosion_expiry_s");
     }
 

@@ -23,17 +23,28 @@ class ExpiryValuesTest {
 
     private static final List<String> TYPES = List.of("TEXT", "INTEGER", "REAL", "NUMERIC", "BLOB");
 
-    private static final List<String> NEVER = List.of(
-            "NULL", "0", "'0'", "0.0", "'0.0'", "''");
+    private static final List<String> NEVER = List.of("NULL", "0", "'0'", "0.0", "'0.0'", "''");
 
     private static final List<String> INVALID = List.of(
-            "3600", "'3600'", "-1", "'-1500000000'", "'soon'", "'now'", "'1500000000 s'", "'2001-13-45'", "'12:00'", "1e18",
-            "CAST('1500000000' AS BLOB)", "CAST('2001-01-01' AS BLOB)");
+            "3600",
+            "'3600'",
+            "-1",
+            "'-1500000000'",
+            "'soon'",
+            "'now'",
+            "'1500000000 s'",
+            "'2001-13-45'",
+            "'12:00'",
+            "1e18",
+            "CAST('1500000000' AS BLOB)",
+            "CAST('2001-01-01' AS BLOB)");
 
     private static List<String> forms(Instant time) {
-        List<String> forms = new ArrayList<>(List.of("'" + time + "'", "date('" + time + "')", "datetime('" + time + "')"));
+        List<String> forms =
+                new ArrayList<>(List.of("'" + time + "'", "date('" + time + "')", "datetime('" + time + "')"));
         for (long number : List.of(time.getEpochSecond(), time.toEpochMilli())) {
-            forms.addAll(List.of("" + number, number + ".5", "'" + number + "'", "'" + number + ".5'", "'" + number + "e0'"));
+            forms.addAll(List.of(
+                    "" + number, number + ".5", "'" + number + "'", "'" + number + ".5'", "'" + number + "e0'"));
         }
         return forms;
     }
@@ -52,21 +63,31 @@ class ExpiryValuesTest {
     }
 
     private static List<String> keys(ScriptedCluster cluster, String query) {
-        return cluster.a.process().node().query(query).stream().map(row -> String.valueOf(row.get(0))).toList();
+        return cluster.a.process().node().query(query).stream()
+                .map(row -> String.valueOf(row.get(0)))
+                .toList();
     }
 
     @Test
     void theFilterOfTheManualHidesExactlyWhatExpires(@TempDir Path directory) throws IOException {
         try (ScriptedCluster cluster = new ScriptedCluster(directory)) {
             World world = cluster.world;
-            cluster.start(TYPES.stream()
-                    .map(type -> "CREATE TABLE t_" + type + " (k TEXT PRIMARY KEY, valid_until " + type
-                            + " /* @corrosion expires-at valid_until */);")
-                    .collect(Collectors.joining()), cluster.a, cluster.b, cluster.c);
+            cluster.start(
+                    TYPES.stream()
+                            .map(type -> "CREATE TABLE t_" + type + " (k TEXT PRIMARY KEY, valid_until " + type
+                                    + " /* @corrosion expires-at valid_until */);")
+                            .collect(Collectors.joining()),
+                    cluster.a,
+                    cluster.b,
+                    cluster.c);
             Instant now = world.time.clock(Duration.ZERO).instant();
             String filter = filterOfTheManual().replace("unixepoch()", Long.toString(now.getEpochSecond()));
             List<String> future = forms(now.plus(Duration.ofDays(2)));
-            String all = String.join(", ", rows("past", forms(now.minusSeconds(60))), rows("future", future), rows("never", NEVER),
+            String all = String.join(
+                    ", ",
+                    rows("past", forms(now.minusSeconds(60))),
+                    rows("future", future),
+                    rows("never", NEVER),
                     rows("invalid", INVALID));
             for (String type : TYPES) {
                 world.write(cluster.a, "INSERT INTO t_" + type + " VALUES " + all);

@@ -1,5 +1,6 @@
 package dev.corrosion.internal;
 
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -15,6 +16,12 @@ public final class DatabaseNames {
     /** Name of the file of a database in its directory. */
     public static final String FILE = "corrosion.db";
 
+    /** File beside a named database that exists until the database has the data of its holders. */
+    public static final String INCOMPLETE = "incomplete";
+
+    /** Name of the entry of {@code __corrosion_meta} that says which database a file is of, and so each backup of it. */
+    public static final String LABEL = "database";
+
     /** Table of the global database that lists the holders of the named ones. */
     public static final String HOLDERS = "named_database_holders";
 
@@ -28,6 +35,7 @@ public final class DatabaseNames {
     /** Beginning of the error for a database that a node does not hold. */
     public static final String NOT_HELD = "this node does not hold the database ";
 
+    private static final String FOLDER = "databases";
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_-]{0,39}");
 
     private DatabaseNames() {}
@@ -35,6 +43,17 @@ public final class DatabaseNames {
     /** Returns whether a name is valid. Names become parts of file names, URLs and tags. */
     public static boolean isValid(String name) {
         return NAME.matcher(name).matches();
+    }
+
+    /** Returns the directory of a named database in a data directory. */
+    public static Path directory(Path data, String name) {
+        return data.resolve(FOLDER).resolve(name);
+    }
+
+    /** Returns the name of the database if a path has the form of {@link #directory}, or else null. */
+    public static @Nullable String ofDirectory(Path directory) {
+        String name = String.valueOf(directory.getFileName());
+        return isValid(name) && !name.equals(GLOBAL) && directory.endsWith(Path.of(FOLDER, name)) ? name : null;
     }
 
     /**

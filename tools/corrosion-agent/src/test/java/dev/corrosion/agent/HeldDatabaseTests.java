@@ -72,6 +72,9 @@ class HeldDatabaseTests {
             assertThat(send(agent, "PUT", "/v1/databases/shop/schema/reload", ""))
                     .startsWith("200");
             Files.writeString(directory.resolve("schema/shop/notes.sql"), "CREATE TABLE notes (id TEXT PRIMARY KEY);");
+            assertThat(send(agent, "PUT", "/v1/schema/reload?named=false", ""))
+                    .startsWith("200")
+                    .doesNotContain("notes");
             assertThat(send(agent, "PUT", "/v1/schema/reload", "")).contains("create the table notes");
             assertThat(send(agent, "GET", "/v1/metrics", "")).contains("database=\"shop\"", "database=\"global\"");
 

@@ -40,7 +40,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
         name = "corrosion",
         mixinStandardHelpOptions = true,
-        versionProvider = CliVersion.class,
         description = "Reads, changes and watches the data of a Corrosion node.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
@@ -117,7 +116,14 @@ public final class CorrosionCommand implements Runnable {
                 .getCommandSpec()
                 .usageMessage()
                 .hidden(true);
+        shareVersion(line);
         return line;
+    }
+
+    /** Lets --version work after a command, too. */
+    private static void shareVersion(CommandLine line) {
+        line.getCommandSpec().versionProvider(new CliVersion());
+        line.getSubcommands().values().forEach(CorrosionCommand::shareVersion);
     }
 
     /** Runs a command or prints help, and fails unless all output was written. */

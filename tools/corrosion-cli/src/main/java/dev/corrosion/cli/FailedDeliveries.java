@@ -85,6 +85,7 @@ final class FailedDeliveries {
                         + "; 'corrosion listeners failed' shows the keys");
             }
             output.err().println((rows == 1 ? "1 change " : rows + " changes ") + done());
+            output.printForPrograms(List.of("listener", "changes"), name, rows);
             return SUCCESS;
         }
     }

@@ -31,6 +31,7 @@ final class QueryCommand extends AgentCommand {
         if (file == null) {
             return super.call();
         }
+        agent.refuse("--file, which is read without a node", "--agent", "--token", "--database");
         Path database = file;
         Statement query = sql.statement();
         output.printResult(printer -> DatabaseFile.read(database, query, 1, rows -> rows.forEach(printer)));

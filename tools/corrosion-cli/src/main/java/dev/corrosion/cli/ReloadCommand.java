@@ -1,10 +1,12 @@
 package dev.corrosion.cli;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Row;
 import dev.corrosion.cli.support.AgentCommand;
 import dev.corrosion.cli.support.AgentOptions;
 import dev.corrosion.cli.support.Output;
 import dev.corrosion.cli.support.Terminal;
+import dev.corrosion.internal.DatabaseNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -13,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,6 +35,7 @@ final class ReloadCommand implements Callable<Integer> {
 
     private static final int TIMEOUT = (int) Duration.ofMinutes(10).toMillis();
     private static final int OK = 200;
+    private static final List<String> COLUMNS = List.of("step");
 
     @Mixin
     private final AgentOptions agent = new AgentOptions();
@@ -41,21 +45,12 @@ final class ReloadCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        URI address = agent.address("/v1/schema/reload");
-        HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection();
-        connection.setRequestMethod("PUT");
-        connection.setReadTimeout(TIMEOUT);
-        if (agent.token() != null) {
-            connection.setRequestProperty("Authorization", "Bearer " + agent.token());
-        }
+        HttpURLConnection connection = connect();
         int status;
         try {
             status = connection.getResponseCode();
         } catch (IOException e) {
-            throw new CorrosionException(
-                    "no agent answers at " + agent.agents().get(0) + " (" + e
-                            + "): start it, or name another with --agent",
-                    e);
+            throw noAgent(e);
         }
         InputStream body = status == OK ? connection.getInputStream() : connection.getErrorStream();
         String text = body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8);
@@ -65,11 +60,44 @@ final class ReloadCommand implements Callable<Integer> {
             return AgentCommand.FAILURE;
         }
         List<String> steps = strings(text);
-        steps.forEach(step -> output.out().println(Terminal.printable(step)));
-        if (steps.isEmpty()) {
+        if (!output.isForPeople()) {
+            output.print(
+                    COLUMNS, steps.stream().map(step -> Row.of(COLUMNS, step)).toList());
+        } else if (steps.isEmpty()) {
             output.out().println("Nothing to change.");
+        } else {
+            steps.forEach(step -> output.out().println(Terminal.printable(step)));
         }
         return AgentCommand.SUCCESS;
+    }
+
+    /** Connects to the first agent that accepts the connection. */
+    private HttpURLConnection connect() throws IOException {
+        String only = DatabaseNames.GLOBAL.equals(agent.database()) ? "?named=false" : "";
+        IOException failure = null;
+        for (URI address : agent.addresses("/v1/schema/reload" + only)) {
+            HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection();
+            connection.setRequestMethod("PUT");
+            connection.setConnectTimeout((int) AgentOptions.CONNECT.toMillis());
+            connection.setReadTimeout(TIMEOUT);
+            if (agent.token() != null) {
+                connection.setRequestProperty("Authorization", "Bearer " + agent.token());
+            }
+            try {
+                connection.connect();
+                return connection;
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        throw noAgent(Objects.requireNonNull(failure));
+    }
+
+    private CorrosionException noAgent(IOException cause) {
+        return new CorrosionException(
+                "no agent answers at " + String.join(", ", agent.agents()) + " (" + cause
+                        + "): start it, or name another with --agent",
+                cause);
     }
 
     /** Returns all strings in a JSON text, which are the steps or the error. */

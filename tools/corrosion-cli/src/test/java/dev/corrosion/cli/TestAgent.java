@@ -8,11 +8,15 @@ import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
+import dev.corrosion.internal.SeedRegistry;
+import dev.corrosion.node.NodeProvider;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import picocli.CommandLine;
 
 /** Node with the HTTP API, and the command line that uses it. */
@@ -41,8 +45,46 @@ public final class TestAgent implements AutoCloseable {
     }
 
     public TestAgent(Path directory, String tables, HttpApiOptions options) {
+        this(directory, tables, options, Corrosion::open);
+    }
+
+    /** Starts the only holder of a named database. Clients do not select it by its name. */
+    public static TestAgent named(Path data, String name, String tables) {
+        return new TestAgent(
+                data.resolve("databases").resolve(name),
+                tables + "CREATE TABLE named_database_moves (name TEXT PRIMARY KEY);",
+                HttpApiOptions.DEFAULT,
+                options -> new NodeProvider().open(options, new NoOtherHolders()));
+    }
+
+    private static final class NoOtherHolders implements SeedRegistry {
+
+        @Override
+        public boolean listsHolders() {
+            return true;
+        }
+
+        @Override
+        public OtherHolders otherHolders() {
+            return OtherHolders.NONE;
+        }
+
+        @Override
+        public List<InetSocketAddress> addresses() {
+            return List.of();
+        }
+
+        @Override
+        public void register(InetSocketAddress address) {}
+
+        @Override
+        public void close() {}
+    }
+
+    private TestAgent(
+            Path directory, String tables, HttpApiOptions options, Function<CorrosionOptions, Corrosion> opener) {
         database = directory.resolve("corrosion.db");
-        node = Corrosion.open(CorrosionOptions.builder()
+        node = opener.apply(CorrosionOptions.builder()
                 .database(database)
                 .name("first")
                 .schema(SCHEMA + tables)
@@ -61,10 +103,12 @@ public final class TestAgent implements AutoCloseable {
      */
     public record Result(int status, String out, String err) {}
 
-    /** Runs a command that ends by itself. */
+    /** Runs a command that ends by itself, with this agent unless it works on files. */
     public Result run(String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
-        all.add(1, "--agent=http://127.0.0.1:" + port);
+        if (all.stream().noneMatch(argument -> argument.matches("(?s)--(directory|file)(=.*)?"))) {
+            all.add(1, "--agent=http://127.0.0.1:" + port);
+        }
         return runWithoutAgent(all.toArray(String[]::new));
     }
 

@@ -68,7 +68,7 @@ public final class CorrosionHttpAutoConfiguration {
     @Bean
     @ConditionalOnBean(SchemaReloader.class)
     ApiExtension corrosionSchemaEndpoint(SchemaReloader reloader) {
-        return new SchemaEndpoint(reloader::reloadAll);
+        return new SchemaEndpoint(reloader::reloadAll, reloader::reload);
     }
 
     @Bean(destroyMethod = "close")
@@ -85,7 +85,8 @@ public final class CorrosionHttpAutoConfiguration {
         Map<String, HttpApi> named = new HashMap<>();
         databases.named().forEach((name, database) -> {
             List<ApiExtension> reload = reloaders.stream()
-                    .<ApiExtension>map(reloader -> new SchemaEndpoint(() -> reloader.reload(name)))
+                    .<ApiExtension>map(
+                            reloader -> new SchemaEndpoint(() -> reloader.reload(name), () -> reloader.reload(name)))
                     .toList();
             named.put(name, new HttpApi(database, options, reload));
         });

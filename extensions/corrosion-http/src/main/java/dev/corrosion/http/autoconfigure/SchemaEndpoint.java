@@ -17,10 +17,16 @@ final class SchemaEndpoint implements ApiExtension {
     private static final String PATH = "/v1/schema/reload";
     private static final int OK = 200;
 
-    private final Supplier<SchemaPlan> reloader;
+    private final Supplier<SchemaPlan> withNamed;
+    private final Supplier<SchemaPlan> alone;
 
-    SchemaEndpoint(Supplier<SchemaPlan> reloader) {
-        this.reloader = reloader;
+    /**
+     * @param withNamed reloads this database and, if it is the global one, the named ones
+     * @param alone reloads only this database, for {@code ?named=false}
+     */
+    SchemaEndpoint(Supplier<SchemaPlan> withNamed, Supplier<SchemaPlan> alone) {
+        this.withNamed = withNamed;
+        this.alone = alone;
     }
 
     @Override
@@ -37,6 +43,7 @@ final class SchemaEndpoint implements ApiExtension {
     public ApiResponse answer(Call call) {
         call.require("PUT", PATH);
         call.permissions().requireWrite("*");
+        Supplier<SchemaPlan> reloader = "false".equals(call.query().get("named")) ? alone : withNamed;
         try {
             Map<String, Object> response = new TreeMap<>();
             response.put(

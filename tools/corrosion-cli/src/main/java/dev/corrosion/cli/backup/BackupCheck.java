@@ -3,6 +3,7 @@ package dev.corrosion.cli.backup;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.internal.BackupChecksum;
+import dev.corrosion.internal.DatabaseNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,8 +36,7 @@ final class BackupCheck {
             }
             return true;
         }
-        if (value(backup, "SELECT count(*) FROM sqlite_schema WHERE name = '__corrosion_meta'")
-                .equals("0")) {
+        if (!has(backup, "__corrosion_meta")) {
             throw refusal(backup + " is not a backup of a Corrosion node");
         }
         if (Files.size(backup) % Long.parseLong(value(backup, "PRAGMA page_size")) != 0) {
@@ -47,6 +47,52 @@ final class BackupCheck {
             throw damaged(backup, damage.replace('\n', ' '));
         }
         return false;
+    }
+
+    /**
+     * Refuses a backup of another database. Backups of earlier versions have no name, but only a named database has the table of
+     * moves, and only the global one that of holders.
+     *
+     * @return false if the backup does not tell
+     */
+    static boolean requireOf(String database, Path backup) {
+        String name = meta(backup, DatabaseNames.LABEL);
+        if (name.isEmpty() && hasOnlyLeftOutRows(backup)) {
+            return false;
+        }
+        if (name.isEmpty() && has(backup, "named_database_moves")) {
+            if (database.equals(DatabaseNames.GLOBAL) && !has(backup, DatabaseNames.HOLDERS)) {
+                throw ofAnother(backup, "a named database", "NAME", database);
+            }
+            return false;
+        }
+        String actual = name.isEmpty() ? DatabaseNames.GLOBAL : name;
+        if (!actual.equals(database)) {
+            throw ofAnother(backup, "the database " + actual, actual, database);
+        }
+        return true;
+    }
+
+    private static CorrosionException ofAnother(Path backup, String actual, String option, String wanted) {
+        return refusal(backup + " is a backup of " + actual + ", not of " + wanted
+                + ". Select its database with --database "
+                + option + ". To put its rows into another database on purpose, restore a copy that says so: sqlite3 "
+                + backup + " \"VACUUM INTO 'copy.db'\" && sqlite3 copy.db \"REPLACE INTO __corrosion_meta VALUES ('"
+                + DatabaseNames.LABEL + "', '" + wanted + "')\"");
+    }
+
+    /** Returns whether the file is no database of a node, but has rows that a node could not keep when it took over a snapshot. */
+    static boolean hasOnlyLeftOutRows(Path backup) {
+        return !meta(backup, "left_out").isEmpty();
+    }
+
+    private static String meta(Path backup, String name) {
+        return value(backup, "SELECT coalesce(max(value), '') FROM __corrosion_meta WHERE name = '" + name + "'");
+    }
+
+    private static boolean has(Path backup, String table) {
+        return !value(backup, "SELECT count(*) FROM sqlite_schema WHERE name = '" + table + "'")
+                .equals("0");
     }
 
     private static String value(Path backup, String sql) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -48,6 +49,7 @@ public final class BackupCommand extends AgentCommand {
                 client.backup(target, (written, expected) -> bar.show(written / MEGABYTE, expected / MEGABYTE, " MB"));
         permissions.grant(backup.file());
         output.err().println(backup.bytes() + " bytes written to " + backup.file());
+        output.printForPrograms(List.of("file", "bytes"), backup.file().toString(), backup.bytes());
         if (mayLackData) {
             output.err()
                     .println(

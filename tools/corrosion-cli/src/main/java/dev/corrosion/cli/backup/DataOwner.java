@@ -22,10 +22,17 @@ import org.jspecify.annotations.Nullable;
  * Gives restored files to the user of the node, who is often not the one who restores them. Needs POSIX permissions.
  *
  * @param isNamed whether the operator has named the user; otherwise it is the owner of the directory
+ * @param isGroupNamed whether the operator has named the group, too
  * @param isRoot whether the directory belongs to root, which says nothing about the user of the node
  * @param groupWrites whether the directory is meant to be written by its group, as a volume with Kubernetes' fsGroup is
  */
-record DataOwner(UserPrincipal user, GroupPrincipal group, boolean isNamed, boolean isRoot, boolean groupWrites) {
+record DataOwner(
+        UserPrincipal user,
+        GroupPrincipal group,
+        boolean isNamed,
+        boolean isGroupNamed,
+        boolean isRoot,
+        boolean groupWrites) {
 
     private static final int SET_GROUP = 02000;
     private static final int GROUP_WRITE = 020;
@@ -44,13 +51,14 @@ record DataOwner(UserPrincipal user, GroupPrincipal group, boolean isNamed, bool
             int mode = (int) Files.getAttribute(directory, "unix:mode");
             boolean likeTmp = (mode & OTHERS_WRITE) != 0 && (mode & SET_GROUP) == 0;
             boolean root = (int) Files.getAttribute(directory, "unix:uid") == 0;
-            return new DataOwner(present.owner(), present.group(), false, root, (mode & GROUP_WRITE) != 0 && !likeTmp);
+            return new DataOwner(
+                    present.owner(), present.group(), false, false, root, (mode & GROUP_WRITE) != 0 && !likeTmp);
         }
         UserPrincipalLookupService names = directory.getFileSystem().getUserPrincipalLookupService();
         String[] parts = named.split(":", 2);
         try {
             GroupPrincipal group = parts.length > 1 ? names.lookupPrincipalByGroupName(parts[1]) : present.group();
-            return new DataOwner(names.lookupPrincipalByName(parts[0]), group, true, false, false);
+            return new DataOwner(names.lookupPrincipalByName(parts[0]), group, true, parts.length > 1, false, false);
         } catch (UserPrincipalNotFoundException e) {
             throw BackupCheck.refusal(
                     "--owner " + named + " names an unknown user or group; numbers are accepted, too");
@@ -69,6 +77,10 @@ record DataOwner(UserPrincipal user, GroupPrincipal group, boolean isNamed, bool
             view.setGroup(group);
             view.setOwner(user);
         } catch (FileSystemException e) {
+            if (isGroupNamed && !view.readAttributes().group().equals(group)) {
+                throw BackupCheck.refusal("this user cannot give files to the group " + group.getName()
+                        + "; restore as a member of it or as root");
+            }
             if (isNamed && !view.getOwner().equals(user)) {
                 throw BackupCheck.refusal(
                         "this user cannot give files to " + user.getName() + "; restore as that user or as root");

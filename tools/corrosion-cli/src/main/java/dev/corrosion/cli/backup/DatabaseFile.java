@@ -42,6 +42,26 @@ public final class DatabaseFile {
      * @throws CorrosionException if the file or the query cannot be read
      */
     public static void read(Path file, Statement query, int part, Consumer<List<Row>> receiver) {
+        open(file, connection -> read(file, connection, query, part, receiver));
+    }
+
+    /** Like {@link #read(Path, Statement, int, Consumer)}, for a file that is open. */
+    static void read(Path file, Connection connection, Statement query, int part, Consumer<List<Row>> receiver) {
+        try (PreparedStatement select = connection.prepareStatement(query.sql())) {
+            SqlValues.bindAll(select, 1, query.parameters());
+            rows(select, part, receiver);
+        } catch (SQLException e) {
+            throw unreadable(file, e);
+        }
+    }
+
+    /** Work with an open file. */
+    interface Work {
+        void run(Connection connection) throws SQLException;
+    }
+
+    /** @throws CorrosionException if the file cannot be read */
+    static void open(Path file, Work work) {
         if (!Files.isRegularFile(file)) {
             throw new CorrosionException("there is no database file " + file);
         }
@@ -55,13 +75,14 @@ public final class DatabaseFile {
         try (Connection connection = config.createConnection("jdbc:sqlite:" + uri(file))) {
             PlainSql.execute(connection, "PRAGMA query_only = ON");
             PlainSql.execute(connection, "PRAGMA ignore_check_constraints = ON"); // a row that breaks one is no damage
-            try (PreparedStatement select = connection.prepareStatement(query.sql())) {
-                SqlValues.bindAll(select, 1, query.parameters());
-                rows(select, part, receiver);
-            }
+            work.run(connection);
         } catch (SQLException | IOException e) {
-            throw new CorrosionException("cannot read " + file + ": " + e.getMessage(), e);
+            throw unreadable(file, e);
         }
+    }
+
+    private static CorrosionException unreadable(Path file, Exception cause) {
+        return new CorrosionException("cannot read " + file + ": " + cause.getMessage(), cause);
     }
 
     /** Without a log, a file that cannot be changed is read as it is: SQLite would fail to create a WAL, or leave one behind. */

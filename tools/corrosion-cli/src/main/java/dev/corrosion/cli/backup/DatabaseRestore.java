@@ -2,8 +2,11 @@ package dev.corrosion.cli.backup;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.BackupChecksum;
+import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.store.DatabaseLock;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -11,27 +14,42 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Places a backup into the empty data directory of a stopped node. */
+/** Places a backup into the data directory of a stopped node that lacks this database. */
 final class DatabaseRestore {
 
-    /** Name of the database in the data directory. */
-    private static final String NAME = "corrosion.db";
+    private final Path backup;
+    private final RestoreTarget target;
+    private final Path directory;
+    private final Path file;
+    private final FileMode mode;
 
-    private DatabaseRestore() {}
+    /** Nearest directory that exists: that of the database, or one above it. */
+    private final Path existing;
+
+    /** Null if the file system has no POSIX permissions. */
+    private final @Nullable DataOwner owner;
+
+    /** Files of a named database that has never got the data of its holders. */
+    private final List<Path> unfinished;
 
     /**
-     * Returns the file that the node will open.
+     * Checks that the restore is possible, and changes nothing.
      *
      * @param backup has passed {@link BackupCheck}
      * @param named owner of what is created; null for that of the directory
-     * @throws CorrosionException if the directory has a database already
+     * @throws CorrosionException if the directory has the database already
      */
-    static Path restore(Path backup, Path directory, @Nullable String named, FileMode mode) throws IOException {
+    DatabaseRestore(Path backup, RestoreTarget target, @Nullable String named, FileMode mode) throws IOException {
+        this.backup = backup;
+        this.target = target;
+        this.directory = target.directory();
+        this.file = directory.resolve(DatabaseNames.FILE);
+        this.mode = mode;
         if (!mode.permissions().contains(PosixFilePermission.OWNER_WRITE)) {
             throw BackupCheck.refusal("--mode must allow the owner to write, as 0640 does");
         }
@@ -40,53 +58,95 @@ final class DatabaseRestore {
             throw BackupCheck.refusal("a part of the data is in " + wal
                     + ". Stop the node that uses the file, or restore from a writable copy of both files");
         }
-        DataOwner owner = create(directory.toAbsolutePath(), named);
-        try (DirectoryStream<Path> present = Files.newDirectoryStream(directory, NAME + "*")) {
-            for (Path file : present) {
-                throw BackupCheck.refusal("there is already " + file
-                        + ". Stop the node and move the files of the data directory elsewhere first");
+        Path nearest = directory.toAbsolutePath();
+        while (!Files.isDirectory(nearest) && nearest.getParent() != null) {
+            nearest = Objects.requireNonNull(nearest.getParent());
+        }
+        this.existing = nearest;
+        this.owner = FileMode.isSupported(existing) ? DataOwner.of(existing, named) : null;
+        if (owner == null && named != null) {
+            throw BackupCheck.refusal("--owner needs a file system with POSIX permissions");
+        }
+        this.unfinished = presentFiles();
+        if (!unfinished.isEmpty() && DatabaseLock.isInUse(file)) {
+            throw BackupCheck.refusal("a running node has opened " + file + ". Stop it first");
+        } else if (!unfinished.isEmpty() && (target.isGlobal() || !Files.exists(marker()))) {
+            throw BackupCheck.refusal("there is already " + unfinished.get(0) + ". Move the files " + DatabaseNames.FILE
+                    + "* of that directory elsewhere first, and leave the others");
+        }
+    }
+
+    /** Returns the files of the database, the main one first. */
+    private List<Path> presentFiles() throws IOException {
+        List<Path> files = new ArrayList<>();
+        if (Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> present = Files.newDirectoryStream(directory, DatabaseNames.FILE + "*")) {
+                present.forEach(files::add);
             }
         }
-        Path target = directory.resolve(NAME);
-        Path partial = directory.resolve("restoring-" + NAME);
+        return files.stream().sorted().toList();
+    }
+
+    private Path marker() {
+        return directory.resolve(DatabaseNames.INCOMPLETE);
+    }
+
+    /** Returns the file that the node will open. */
+    Path file() {
+        return file;
+    }
+
+    void run(PrintWriter notes) throws IOException {
+        createDirectories();
+        Path partial = directory.resolve("restoring-" + DatabaseNames.FILE);
         Files.deleteIfExists(partial); // of a killed attempt
         try {
             copy(backup, partial);
             mode.grant(partial);
-            if (owner != null) {
-                owner.give(partial);
+            give(partial);
+            if (!unfinished.isEmpty()) {
+                // They may have rows of a holder that is lost, so they are not deleted.
+                Path aside = Files.createTempDirectory(directory, "before-restore-");
+                give(aside);
+                for (Path old : unfinished) {
+                    Files.move(old, aside.resolve(old.getFileName()));
+                }
+                notes.println("The files of a start that did not get the data were moved to " + aside);
             }
-            Files.move(partial, target);
+            if (!target.isGlobal()) {
+                Files.deleteIfExists(marker()); // the node would wait for other holders
+            }
+            Files.move(partial, file);
         } finally {
             Files.deleteIfExists(partial);
         }
-        return target;
     }
 
-    /** Creates the missing directories. Returns their owner, or null if the file system has no POSIX permissions. */
-    private static @Nullable DataOwner create(Path directory, @Nullable String named) throws IOException {
-        Deque<Path> missing = new ArrayDeque<>();
-        Path existing = directory;
-        while (!Files.isDirectory(existing) && existing.getParent() != null) {
-            missing.push(existing);
-            existing = Objects.requireNonNull(existing.getParent());
+    /** Those within the data directory are private, as if the node had created them, unless the mode lets others read the file. */
+    private void createDirectories() throws IOException {
+        Path data = target.data().toAbsolutePath();
+        if (owner != null && owner.isNamed() && existing.startsWith(data) && isEmpty(existing)) {
+            owner.give(existing.toRealPath());
         }
-        DataOwner owner = FileMode.isSupported(existing) ? DataOwner.of(existing, named) : null;
-        if (owner == null && named != null) {
-            throw BackupCheck.refusal("--owner needs a file system with POSIX permissions");
-        }
-        for (Path next : missing) {
+        Path next = existing;
+        Path whole = directory.toAbsolutePath();
+        for (int i = existing.getNameCount(); i < whole.getNameCount(); i++) {
+            next = next.resolve(whole.getName(i));
             if (!Files.isDirectory(next)) { // "." and ".." are by now
-                Files.createDirectory(next);
-                if (owner != null) {
-                    owner.give(next);
+                if (i >= data.getNameCount() && mode.equals(FileMode.PRIVATE)) {
+                    FileMode.createPrivateDirectory(next);
+                } else {
+                    Files.createDirectory(next);
                 }
+                give(next);
             }
         }
-        if (owner != null && owner.isNamed() && missing.isEmpty() && isEmpty(directory)) {
-            owner.give(directory.toRealPath());
+    }
+
+    private void give(Path path) throws IOException {
+        if (owner != null) {
+            owner.give(path);
         }
-        return owner;
     }
 
     private static boolean isEmpty(Path directory) throws IOException {

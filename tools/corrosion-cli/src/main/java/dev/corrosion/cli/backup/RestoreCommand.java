@@ -4,10 +4,12 @@ import dev.corrosion.cli.support.AgentCommand;
 import dev.corrosion.cli.support.AgentOptions;
 import dev.corrosion.cli.support.Output;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.FileMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  corrosion restore backup.db --table todo --where \"owner = 7\" --dry-run",
-            "  corrosion restore backup.db --directory /var/lib/corrosion"
+            "  corrosion restore backup.db --directory /var/lib/corrosion",
+            "  corrosion restore orders.db --directory /var/lib/corrosion --database orders"
         })
 public final class RestoreCommand implements Callable<Integer> {
 
@@ -37,6 +40,9 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @ArgGroup(multiplicity = "1")
     private What what = new What();
+
+    @Option(names = "--dry-run", description = "Check the backup, print what would be restored, and write nothing.")
+    private boolean dryRun;
 
     @Mixin
     private final AgentOptions agent = new AgentOptions();
@@ -62,7 +68,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 required = true,
                 paramLabel = "DIRECTORY",
                 description =
-                        "Empty data directory of a stopped node, for the loss of all nodes. Start this node first.")
+                        "Data directory of a stopped node that lacks the database, for the loss of all nodes. Start this node first.")
         private Path directory = Path.of("");
 
         @Option(
@@ -90,41 +96,59 @@ public final class RestoreCommand implements Callable<Integer> {
 
         @Option(names = "--overwrite", description = "Also restore rows that exist with other values.")
         private boolean overwrite;
-
-        @Option(names = "--dry-run", description = "Print the rows and write nothing.")
-        private boolean dryRun;
     }
 
     @Override
     public Integer call() throws IOException {
-        if (!BackupCheck.verify(backup)) {
-            output.err()
-                    .println(
-                            backup + " has no checksum. Its structure is intact, but a changed value may go unnoticed");
-        }
         Rows rows = what.rows;
         if (rows == null) {
+            agent.refuse("--directory, which is on this machine", "--agent", "--token");
             restore(Objects.requireNonNull(what.whole));
-            return AgentCommand.SUCCESS;
+        } else {
+            check(Objects.requireNonNullElse(agent.database(), DatabaseNames.GLOBAL));
+            try (CorrosionClient client = agent.connect()) {
+                new RowRestore(client, backup, rows.table, rows.overwrite, output).run(rows.condition, dryRun);
+            }
         }
-        try (CorrosionClient client = agent.connect()) {
-            RowRestore restore = new RowRestore(client, backup, rows.table, rows.condition, rows.overwrite);
-            restore.run(output, rows.dryRun);
-            return AgentCommand.SUCCESS;
+        return AgentCommand.SUCCESS;
+    }
+
+    private void check(String database) throws IOException {
+        if (!BackupCheck.verify(backup)) {
+            note(backup + " has no checksum. Its structure is intact, but a changed value may go unnoticed");
+        }
+        if (!BackupCheck.requireOf(database, backup)) {
+            note(backup + " does not name its database, and is taken for a backup of " + database);
         }
     }
 
     private void restore(Whole whole) throws IOException {
-        Path database = DatabaseRestore.restore(backup, whole.directory, whole.owner, FileMode.parse(whole.mode));
-        output.err()
-                .println("Restored to " + database
-                        + ". Start this node first, then the others with empty data directories."
-                        + " Instances that were registered through Consul's API must be registered again");
-        if (whole.owner == null && FileMode.isSupported(database)) {
-            output.err()
-                    .println("The database belongs to "
-                            + Files.getOwner(database).getName() + ". If the node runs as another user: chown -R USER "
-                            + whole.directory.toRealPath());
+        RestoreTarget target = RestoreTarget.of(whole.directory, agent.database());
+        check(target.database());
+        if (BackupCheck.hasOnlyLeftOutRows(backup)) {
+            throw BackupCheck.refusal(backup + " has only rows that a snapshot left out. Restore them with --table");
         }
+        DatabaseRestore restore = new DatabaseRestore(backup, target, whole.owner, FileMode.parse(whole.mode));
+        Path file = restore.file();
+        if (dryRun) {
+            note("The backup would be restored to " + file);
+        } else {
+            restore.run(output.err());
+            note("Restored to " + file + ". Start this node first, then the "
+                    + (target.isGlobal()
+                            ? "others with empty data directories, in which only the folder databases may stay. Instances that were registered through"
+                                    + " Consul's API must be registered again"
+                            : "other holders of " + target.database()));
+            if (whole.owner == null && FileMode.isSupported(file)) {
+                note("The database belongs to " + Files.getOwner(file).getName()
+                        + ". If the node runs as another user: chown -R USER "
+                        + target.data().toRealPath());
+            }
+        }
+        output.printForPrograms(List.of("database", "file"), target.database(), file.toString());
+    }
+
+    private void note(String text) {
+        output.err().println(text);
     }
 }

@@ -3,24 +3,35 @@ package dev.corrosion.cli.backup;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.WriteException;
 import dev.corrosion.cli.data.TableShape;
+import dev.corrosion.cli.data.TableShape.Column;
 import dev.corrosion.cli.support.Cells;
 import dev.corrosion.cli.support.Output;
 import dev.corrosion.cli.support.Terminal;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.crdt.TableOptions;
+import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.SqlToken;
-import dev.corrosion.sql.SqlTokenizer;
-import java.nio.ByteBuffer;
+import dev.corrosion.store.SqlErrors;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes rows of a backup that are missing now, or have changed, as new changes. */
+/**
+ * Writes rows of a backup that are missing now, or have changed, as new changes. They fire no triggers, and each is compared with
+ * what the table has stored.
+ */
 final class RowRestore {
 
     private static final int BATCH = 500;
@@ -28,125 +39,243 @@ final class RowRestore {
     /** Rows that are printed for people. */
     private static final int MAX_SHOWN = 50;
 
-    /** First tokens of the operators that compare. */
-    private static final List<String> COMPARISONS =
-            List.of("=", "<", ">", "!", "IS", "IN", "NOT", "LIKE", "GLOB", "BETWEEN");
+    private static final String TRIGGERS = "SELECT name FROM sqlite_schema WHERE type = 'trigger'"
+            + " AND tbl_name = ? COLLATE NOCASE AND name NOT GLOB '__corrosion*'";
 
     private final CorrosionClient client;
     private final Path backup;
     private final TableShape table;
     private final boolean overwrite;
-    private final List<TableShape.Column> columns;
-    private final Statement query;
+    private final Output output;
+    private final boolean hasTriggers;
+    private final TableOptions options;
 
-    /** Columns that only the backup has. */
-    private final List<String> dropped;
+    /** Each remark with the number of rows to which it applies. */
+    private final Map<String, Long> remarks = new LinkedHashMap<>();
 
+    private boolean mayReadSchema = true;
     private long restored;
+    private long refused;
+    private String firstRefusal = "";
+
+    /**
+     * A row of the backup.
+     *
+     * @param values by column; a column for which the backup has no value is missing
+     */
+    private record Saved(Map<Column, @Nullable Object> values, boolean hasExpired) {
+
+        List<Column> columns() {
+            return List.copyOf(values.keySet());
+        }
+
+        /** Returns the columns in which a row of the table has another value or type. */
+        List<Column> differences(Row stored) {
+            return columns().stream()
+                    .filter(column -> !Objects.deepEquals(values.get(column), stored.get(column.name())))
+                    .toList();
+        }
+    }
 
     /**
      * Prepares the restore.
      *
-     * @param condition SQL that selects rows of the backup; null for all
      * @param overwrite whether to restore rows that exist with other values
-     * @throws CorrosionException if the backup or the database does not have the table
+     * @throws CorrosionException if the database does not have the table
      */
-    RowRestore(CorrosionClient client, Path backup, String table, @Nullable String condition, boolean overwrite) {
+    RowRestore(CorrosionClient client, Path backup, String table, boolean overwrite, Output output) {
         this.client = client;
         this.backup = backup;
         this.table = TableShape.read(client, table);
         this.overwrite = overwrite;
+        this.output = output;
         if (this.table.key().isEmpty()) {
             throw BackupCheck.refusal(table + " is a view or has no primary key; 'corrosion tables' lists the tables");
         }
-        List<String> present =
-                DatabaseFile.query(backup, Statement.of("SELECT name FROM pragma_table_info(?)", this.table.name()))
-                        .stream()
-                        .map(row -> Cells.text(row.values().get(0)))
-                        .toList();
-        if (present.isEmpty()) {
-            throw new CorrosionException("the backup " + backup + " has no table " + table);
-        }
-        this.columns = this.table.columns().stream()
-                .filter(column -> present.stream().anyMatch(column.name()::equalsIgnoreCase))
-                .toList();
-        for (TableShape.Column column : this.table.columns()) {
-            if (column.isKey() && !columns.contains(column)) {
-                throw BackupCheck.refusal("the backup lacks the key column " + column.name() + " of " + table);
+        this.hasTriggers = !querySchema(Statement.of(TRIGGERS, table)).isEmpty();
+        this.options = querySchema(TableOptions.query(table)).stream()
+                .map(row -> TableOptions.decode(Cells.csv(row.get(0))))
+                .findFirst()
+                .orElse(TableOptions.NONE);
+    }
+
+    /** A token for some tables may not read the schema. That of the backup is then the best guess. */
+    private List<Row> querySchema(Statement query) {
+        try {
+            return mayReadSchema ? client.query(query) : DatabaseFile.query(backup, query);
+        } catch (CorrosionException e) {
+            if (!mayReadSchema || !String.valueOf(e.getMessage()).contains("is restricted to some tables")) {
+                throw e;
             }
+            mayReadSchema = false;
+            note("The token may not read the schema. Triggers that the table has got since the backup will fire");
+            return querySchema(query);
         }
-        this.dropped = present.stream()
-                .filter(name ->
-                        columns.stream().noneMatch(column -> column.name().equalsIgnoreCase(name)))
-                .toList();
-        this.query = Statement.of("SELECT " + TableShape.names(columns) + " FROM " + SqlNames.quote(this.table.name())
-                + (condition == null ? "" : " WHERE (" + strict(condition) + "\n)"));
     }
 
     /**
-     * SQLite takes a parameter for NULL, and a misspelt name in double quotes for a text, so that the condition may match all rows.
-     * Names before a comparison get back quotes, which never mean a text.
+     * Writes the rows, or only prints them.
+     *
+     * @param condition SQL that selects rows of the backup; null for all
+     * @throws CorrosionException if not all were written
      */
-    private static String strict(String condition) {
-        StringBuilder result = new StringBuilder(condition);
-        List<SqlToken> tokens = SqlTokenizer.tokenize(condition);
-        for (int i = tokens.size() - 1; i >= 0; i--) {
-            SqlToken token = tokens.get(i);
-            if (token.kind() == SqlToken.Kind.PARAMETER) {
-                throw BackupCheck.refusal("--where has the parameter " + token.text() + "; write its value instead");
+    void run(@Nullable String condition, boolean dryRun) {
+        DatabaseFile.open(backup, connection -> {
+            BackupTable saved = new BackupTable(connection, table);
+            List<Column> columns = sharedColumns(saved);
+            Consumer<Consumer<List<Saved>>> source = receiver -> read(connection, saved, columns, condition, receiver);
+            if (dryRun) {
+                preview(columns, source);
+            } else {
+                writeAll(source);
+                output.printForPrograms(List.of("table", "restored", "refused"), table.name(), restored, refused);
             }
-            if (token.kind() == SqlToken.Kind.QUOTED
-                    && i + 1 < tokens.size()
-                    && COMPARISONS.stream().anyMatch(tokens.get(i + 1)::is)) {
-                result.replace(token.start(), token.end(), SqlNames.backQuote(token.name()));
+        });
+        remarks.forEach((remark, rows) -> note(rows(rows) + ": " + remark));
+        if (refused > 0) {
+            throw new CorrosionException("the restore is incomplete: " + count() + " restored, and " + refused
+                    + " refused, the first with " + firstRefusal + ". Repeat the command on a node whose table takes"
+                    + " these rows, or leave them out with --where; --dry-run lists them");
+        }
+        note(count() + (dryRun ? " would be restored" : " restored"));
+    }
+
+    /** Returns the columns that can be restored, and names the others. */
+    private List<Column> sharedColumns(BackupTable saved) {
+        List<Column> columns = table.columns().stream()
+                .filter(column -> saved.indexOf(column.name()) >= 0)
+                .toList();
+        for (Column column : table.key()) {
+            if (!columns.contains(column)) {
+                throw BackupCheck.refusal("the backup lacks the key column " + column.name() + " of " + table.name()
+                        + ". Read its rows with 'corrosion query --file', and import them with a key");
             }
         }
-        return result.toString();
-    }
-
-    /** Writes the rows, or only prints them. */
-    void run(Output output, boolean dryRun) {
-        for (String column : dropped) {
-            output.err()
-                    .println("The column " + Terminal.printable(column)
-                            + " of the backup is left out: the table does not have it");
+        for (String name : saved.storedColumns()) {
+            if (columns.stream().noneMatch(column -> SqlNames.same(column.name(), name))) {
+                note("The column " + name + " of the backup is left out: the table does not have it, or computes it."
+                        + " To get its values, restore with --overwrite on a node that declares it");
+            }
         }
-        if (dryRun) {
-            preview(output);
-        } else {
-            writeAll();
+        if (saved.withOtherKey() > 0) {
+            remarks.put(
+                    "left out, since another application wrote the table with other key columns", saved.withOtherKey());
         }
-        output.err().println(count() + (dryRun ? " would be restored" : " restored"));
+        return columns;
     }
 
-    private String count() {
-        return (restored == 1 ? "1 row of " : restored + " rows of ") + table.name();
+    /** Passes on the rows that are to be written, in parts. */
+    private void read(
+            Connection connection,
+            BackupTable saved,
+            List<Column> columns,
+            @Nullable String condition,
+            Consumer<List<Saved>> receiver) {
+        String select = saved.select(TableShape.names(columns) + ", " + hasExpired(saved), condition);
+        int[] places = columns.stream()
+                .mapToInt(column -> saved.indexOf(column.name()))
+                .toArray();
+        DatabaseFile.read(backup, connection, Statement.of(select), BATCH, rows -> {
+            List<Saved> part = new ArrayList<>();
+            for (Row row : rows) {
+                String present = Cells.csv(row.get(columns.size() + 1));
+                Map<Column, @Nullable Object> values = new LinkedHashMap<>();
+                for (int i = 0; i < columns.size(); i++) {
+                    if (present.charAt(places[i]) == '1') {
+                        values.put(columns.get(i), row.get(i));
+                    }
+                }
+                part.add(new Saved(values, Objects.equals(row.get(columns.size()), 1L)));
+            }
+            receiver.accept(wanted(part));
+        });
     }
 
-    private void preview(Output output) {
+    /** Returns SQL for whether the node would delete a row again at once, which would fire triggers and call listeners. */
+    private String hasExpired(BackupTable saved) {
+        boolean hasTime = table.all().stream()
+                .anyMatch(column ->
+                        SqlNames.quote(column.name()).equals(options.expiresAt()) && saved.indexOf(column.name()) >= 0);
+        return hasTime
+                ? options.expiry() + " < "
+                        + client.query(Statement.of("SELECT unixepoch()"))
+                                .get(0)
+                                .get(0)
+                : "false";
+    }
+
+    /** Returns the rows that are missing in the database, and those with other values if they are wanted. */
+    private List<Saved> wanted(List<Saved> rows) {
+        Map<Integer, Row> present = present(rows);
+        List<Saved> wanted = new ArrayList<>();
+        for (int i = 0; i < rows.size(); i++) {
+            Saved row = rows.get(i);
+            Row now = present.get(i);
+            if (now != null && (!overwrite || row.differences(now).stream().allMatch(Column::isKey))) {
+                continue;
+            }
+            if (row.hasExpired()) {
+                remark("expired and left out. To restore expired rows, remove the option expires-at first");
+            } else {
+                wanted.add(row);
+            }
+        }
+        return wanted;
+    }
+
+    /** Returns the rows of the table by the index of the row with the same key. SQLite compares the keys, since it may convert them. */
+    private Map<Integer, Row> present(List<Saved> rows) {
+        if (rows.isEmpty()) {
+            return Map.of();
+        }
+        List<Column> key = table.key();
+        List<@Nullable Object> values = new ArrayList<>();
+        rows.forEach(row -> key.forEach(column -> values.add(row.values().get(column))));
+        String keys = IntStream.range(0, rows.size())
+                .mapToObj(i -> "(" + i + ", ?".repeat(key.size()) + ")")
+                .collect(Collectors.joining(", "));
+        String same = IntStream.range(0, key.size())
+                .mapToObj(i -> "t." + SqlNames.quote(key.get(i).name()) + " = +k.column" + (i + 2))
+                .collect(Collectors.joining(" AND "));
+        String select = "SELECT k.column1 AS __corrosion_index" + (overwrite ? ", t.*" : "") + " FROM (VALUES " + keys
+                + ") k CROSS JOIN " + SqlNames.quote(table.name()) + " t ON " + same;
+        Map<Integer, Row> present = new HashMap<>();
+        client.query(Statement.of(select, values.toArray()))
+                .forEach(row -> present.put((int) row.getLong("__corrosion_index"), row));
+        return present;
+    }
+
+    private void preview(List<Column> columns, Consumer<Consumer<List<Saved>>> source) {
         long shown = output.isForPeople() ? MAX_SHOWN : Long.MAX_VALUE;
-        output.printResult(printer -> DatabaseFile.read(backup, query, BATCH, rows -> {
-            for (Row row : different(rows)) {
-                if (++restored <= shown) {
-                    printer.accept(row);
+        List<String> names = columns.stream().map(Column::name).toList();
+        output.printResult(printer -> source.accept(rows -> {
+            for (Saved row : rows) {
+                count(row);
+                if (restored <= shown) {
+                    printer.accept(Row.of(
+                            names, columns.stream().map(row.values()::get).toArray()));
                 }
             }
         }));
         if (restored == 0 && !output.isForPeople()) {
-            output.print(columns.stream().map(TableShape.Column::name).toList(), List.of()); // the header
+            output.print(names, List.of()); // the header
         } else if (restored > shown) {
-            output.err().println("These are the first " + shown + " rows; --csv or --json prints all");
+            note("These are the first " + shown + " rows; --csv or --json prints all");
         }
     }
 
-    private void writeAll() {
+    private void writeAll(Consumer<Consumer<List<Saved>>> source) {
+        if (hasTriggers) {
+            try {
+                client.write(SkipTriggers.STATEMENT);
+            } catch (CorrosionException e) {
+                throw BackupCheck.refusal("the triggers of " + table.name() + " must not fire for restored rows. Use a"
+                        + " node of this version, and a token with the scopes read and write for all tables. The node"
+                        + " answered: " + e.getMessage());
+            }
+        }
         try {
-            DatabaseFile.read(backup, query, BATCH, rows -> {
-                List<Row> different = different(rows);
-                if (!different.isEmpty()) {
-                    restored += write(different);
-                }
-            });
+            source.accept(this::write);
         } catch (CorrosionException e) {
             if (restored == 0) {
                 throw e;
@@ -158,52 +287,84 @@ final class RowRestore {
         }
     }
 
-    /** Returns the rows that are missing in the database, and those with other values if they are wanted. */
-    private List<Row> different(List<Row> rows) {
+    /** Writes rows in one transaction, or one by one if the table refuses any, so that this costs no other row. */
+    private void write(List<Saved> rows) {
         if (rows.isEmpty()) {
-            return List.of();
+            return;
         }
-        List<TableShape.Column> keys =
-                columns.stream().filter(TableShape.Column::isKey).toList();
-        String tuple = "(" + String.join(", ", Collections.nCopies(keys.size(), "?")) + ")";
-        Object[] values = rows.stream().flatMap(row -> key(row).stream()).toArray();
-        Map<List<@Nullable Object>, Row> present = new HashMap<>();
-        client.query(Statement.of(
-                        "SELECT " + TableShape.names(columns) + " FROM " + SqlNames.quote(table.name()) + " WHERE ("
-                                + TableShape.names(keys) + ") IN (VALUES "
-                                + String.join(", ", Collections.nCopies(rows.size(), tuple)) + ")",
-                        values))
-                .forEach(row -> present.put(comparable(key(row)), row));
-        return rows.stream()
-                .filter(row -> {
-                    Row now = present.get(comparable(key(row)));
-                    return now == null
-                            || (overwrite && !comparable(now.values()).equals(comparable(row.values())));
-                })
-                .toList();
-    }
-
-    private List<@Nullable Object> key(Row row) {
-        List<@Nullable Object> key = new ArrayList<>();
-        for (int i = 0; i < columns.size(); i++) {
-            if (columns.get(i).isKey()) {
-                key.add(row.values().get(i));
+        List<Statement> statements = new ArrayList<>(hasTriggers ? List.of(SkipTriggers.STATEMENT) : List.of());
+        int first = statements.size();
+        rows.forEach(row -> statements.add(statement(row)));
+        try {
+            List<List<Row>> stored =
+                    client.write(statements.toArray(Statement[]::new)).returned();
+            for (int i = 0; i < rows.size(); i++) {
+                compare(rows.get(i), stored.get(first + i));
+            }
+        } catch (WriteException e) {
+            if (!(e.getCause() instanceof SQLException cause) || !SqlErrors.isCausedByRow(cause)) {
+                throw e;
+            } else if (rows.size() == 1) {
+                refuse(rows.get(0), SqlErrors.reason(cause));
+            } else {
+                rows.forEach(row -> write(List.of(row)));
             }
         }
-        return key;
     }
 
-    private static List<@Nullable Object> comparable(List<@Nullable Object> values) {
-        List<@Nullable Object> comparable = new ArrayList<>();
-        values.forEach(value -> comparable.add(value instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : value));
-        return comparable;
+    /** Where the latest write wins, old values must not beat those that this node has not received yet, unless that is wanted. */
+    private Statement statement(Saved row) {
+        List<Column> columns = row.columns();
+        String insert = overwrite ? table.upsert(columns) : table.insertMissing(columns, options.latestWriteWins());
+        return Statement.of(
+                insert + " RETURNING " + TableShape.names(columns),
+                row.values().values().toArray());
     }
 
-    private long write(List<Row> rows) {
-        String sql = overwrite ? table.upsert(columns) : table.insertMissing(columns);
-        return client.write(rows.stream()
-                        .map(row -> Statement.of(sql, row.values().toArray()))
-                        .toArray(Statement[]::new))
-                .rowsAffected();
+    private void compare(Saved row, List<Row> stored) {
+        if (stored.isEmpty()) {
+            refuse(row, "another row has got its key, or an ON CONFLICT clause of the table ignores it");
+            return;
+        }
+        count(row);
+        for (Column column : row.differences(stored.get(0))) {
+            remark("the value of " + column.name() + " differs from the backup, since the table has converted it");
+        }
+    }
+
+    private void count(Saved row) {
+        restored++;
+        for (Column column : table.columns()) {
+            if (!row.values().containsKey(column)) {
+                remark("the backup has no value of " + column.name() + ". A new row gets the default, and an existing"
+                        + " one keeps its value");
+            }
+        }
+    }
+
+    private void refuse(Saved row, String reason) {
+        if (refused++ == 0) {
+            firstRefusal = table.key().stream()
+                            .map(column -> column.name() + " = "
+                                    + Cells.text(row.values().get(column)))
+                            .collect(Collectors.joining(", "))
+                    + " (" + reason + ")";
+        }
+    }
+
+    private void remark(String remark) {
+        remarks.merge(remark, 1L, Long::sum);
+    }
+
+    private void note(String text) {
+        output.err().println(Terminal.printable(text));
+    }
+
+    private String count() {
+        return rows(restored) + " of " + table.name();
+    }
+
+    private static String rows(long number) {
+        return number == 1 ? "1 row" : number + " rows";
     }
 }

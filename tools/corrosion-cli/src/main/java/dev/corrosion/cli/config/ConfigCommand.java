@@ -41,6 +41,9 @@ public final class ConfigCommand {
 
     private static final int NAMED_ROWS = 10;
 
+    /** Columns of a value for programs. */
+    static final List<String> VALUE = List.of("key", "value");
+
     /** Prints a remark about some rows, if there are any. */
     static void note(Output output, String text, List<RowKey> keys) {
         if (!keys.isEmpty()) {
@@ -173,7 +176,10 @@ public final class ConfigCommand {
             if (rows.isEmpty()) {
                 throw new CorrosionException("there is no value for " + key + "; 'corrosion config list' shows all");
             }
-            output.out().println(Cells.csv(rows.get(0).get(0)));
+            if (output.isForPeople()) {
+                output.out().println(Cells.csv(rows.get(0).get(0)));
+            }
+            output.printForPrograms(VALUE, key, rows.get(0).get(0));
             return SUCCESS;
         }
     }
@@ -194,6 +200,7 @@ public final class ConfigCommand {
             if (removed == 0) {
                 throw new CorrosionException("there is no value for " + key + "; 'corrosion config list' shows all");
             }
+            output.printForPrograms(List.of("removed"), key);
             return SUCCESS;
         }
     }
@@ -223,7 +230,7 @@ public final class ConfigCommand {
 
         @Override
         protected int run(CorrosionClient client) {
-            List<String> lines = new ArrayList<>();
+            List<Row> values = new ArrayList<>();
             TreeSet<String> omitted = new TreeSet<>();
             for (Row row : client.query(Statement.of(
                     "SELECT profile, key, value, lower(format) FROM config"
@@ -234,10 +241,15 @@ public final class ConfigCommand {
                 } else if (!"value".equals(row.get(3))) {
                     omitted.add("document " + row.get(1) + " (use 'config get')");
                 } else {
-                    lines.add(ConfigFile.property(Cells.csv(row.get(1)), Cells.csv(row.get(2))));
+                    values.add(Row.of(VALUE, row.get(1), row.get(2)));
                 }
             }
-            lines.forEach(output.out()::println);
+            if (output.isForPeople()) {
+                values.forEach(
+                        row -> output.out().println(ConfigFile.property(Cells.csv(row.get(0)), Cells.csv(row.get(1)))));
+            } else {
+                output.print(VALUE, values);
+            }
             omitted.forEach(what -> output.err().println("Not included: " + Terminal.printable(what)));
             return SUCCESS;
         }

@@ -60,6 +60,7 @@ final class ConfigSetCommand extends AgentCommand {
         client.write(Stream.concat(Stream.of(target), spellings.stream())
                 .map(row -> scope.put(row.place(), row.name(), value))
                 .toArray(Statement[]::new));
+        output.printForPrograms(ConfigCommand.VALUE, key, value);
         ConfigCommand.note(output, "Other spellings of the key were set, too", spellings);
         ConfigCommand.note(output, "These rows override the value where they apply", overriding);
         return SUCCESS;

@@ -48,6 +48,7 @@ final class DataFile {
     private final Map<String, Long> notes = new LinkedHashMap<>();
 
     private boolean mayBeEmpty;
+    private @Nullable Boolean mustBeJson;
 
     DataFile(String name, TableShape table, Numbers.@Nullable Mark decimal, boolean lenient) {
         this.name = name;
@@ -77,11 +78,19 @@ final class DataFile {
                 throw new CorrosionException(
                         name + " is empty: check what has written it, or add --json if it is JSON without rows");
             }
+        } else if (mustBeJson != null && mustBeJson != JSON.matcher(beginning).lookingAt()) {
+            throw new CorrosionException(
+                    name + (mustBeJson ? " is not JSON: leave out --json" : " is JSON: leave out --csv"));
         } else if (JSON.matcher(beginning).lookingAt()) {
             new JsonFile(this).read(in, receiver);
         } else {
             new CsvFile(this, beginning).read(in, receiver);
         }
+    }
+
+    /** Refuses a file in the other format. */
+    void requireFormat(boolean json) {
+        mustBeJson = json;
     }
 
     /** Accepts an empty file, which is the JSON of an empty table. CSV would have a header. */

@@ -66,6 +66,9 @@ public final class ImportCommand extends AgentCommand {
         if (!standard && Files.isDirectory(path)) {
             throw new CorrosionException(file + " is a directory: name a file");
         }
+        if (!output.isForPeople()) {
+            data.requireFormat(output.isJson());
+        }
         if (output.isJson() || file.matches("(?i).*\\.(jsonl?|ndjson)")) {
             data.permitEmpty();
         }

@@ -8,6 +8,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.TextFile;
 import dev.corrosion.cli.support.Cells;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.sql.Affinity;
 import java.text.Normalizer;
 import java.util.Collections;
 import java.util.Comparator;
@@ -32,12 +33,19 @@ public record TableShape(String name, List<Column> all) {
      *
      * @param keyPosition its place in the primary key, from 1; 0 if it has none
      */
-    public record Column(String name, ColumnKind kind, long keyPosition, boolean isNullable, boolean isGenerated) {
+    public record Column(
+            String name,
+            ColumnKind kind,
+            Affinity affinity,
+            long keyPosition,
+            boolean isNullable,
+            boolean isGenerated) {
 
         private static Column of(Row row) {
             return new Column(
                     Cells.csv(row.get("name")),
                     ColumnKind.of(Cells.csv(row.get("type"))),
+                    Affinity.of(Cells.csv(row.get("type")), true),
                     row.getLong("pk"),
                     row.getLong("notnull") == 0 && row.getLong("pk") == 0,
                     row.getLong("hidden") > 1);
@@ -98,9 +106,14 @@ public record TableShape(String name, List<Column> all) {
         return columns().stream().map(Column::name).collect(Collectors.joining(", "));
     }
 
-    /** Returns a statement that inserts a row unless there is one with the same key. */
-    public String insertMissing(List<Column> given) {
-        return insert(given, 1) + " DO NOTHING";
+    /**
+     * Returns a statement that inserts a row unless there is one with the same key.
+     *
+     * @param backdated whether the row counts as an old one in a table where the latest write wins
+     */
+    public String insertMissing(List<Column> given, boolean backdated) {
+        String first = backdated ? "iif(corrosion_backdate(), ?, NULL)" : "?";
+        return insert(given, "(" + first + ", ?".repeat(given.size() - 1) + ")") + " DO NOTHING";
     }
 
     /** Returns a statement that inserts a row, or updates these columns of the row with the same key. */
@@ -113,12 +126,13 @@ public record TableShape(String name, List<Column> all) {
                 .filter(column -> !column.isKey())
                 .map(column -> quote(column.name()) + " = excluded." + quote(column.name()))
                 .collect(Collectors.joining(", "));
-        return insert(given, rows) + " DO " + (updates.isEmpty() ? "NOTHING" : "UPDATE SET " + updates);
+        return insert(given, String.join(", ", Collections.nCopies(rows, parameters(given)))) + " DO "
+                + (updates.isEmpty() ? "NOTHING" : "UPDATE SET " + updates);
     }
 
-    private String insert(List<Column> given, int rows) {
+    private String insert(List<Column> given, String values) {
         return "INSERT INTO " + quote(name) + " (" + names(given) + ") VALUES "
-                + String.join(", ", Collections.nCopies(rows, parameters(given))) + " ON CONFLICT (" + names(key())
+                + values + " ON CONFLICT (" + names(key())
                 + ")";
     }
 

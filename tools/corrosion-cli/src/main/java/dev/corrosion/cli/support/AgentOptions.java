@@ -6,13 +6,18 @@ import dev.corrosion.internal.DatabaseNames;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** Options for connecting to a node. */
 public final class AgentOptions {
 
-    private static final Duration CONNECT = Duration.ofSeconds(3);
+    public static final Duration CONNECT = Duration.ofSeconds(3);
     private static final Duration REQUEST = Duration.ofSeconds(60);
 
     @Option(
@@ -29,7 +34,7 @@ public final class AgentOptions {
             names = "--token",
             paramLabel = "TOKEN",
             defaultValue = "${env:CORROSION_AGENT_TOKEN}",
-            showDefaultValue = picocli.CommandLine.Help.Visibility.NEVER,
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
             description = "Access token. Environment variable: CORROSION_AGENT_TOKEN")
     private @Nullable String token;
 
@@ -38,6 +43,9 @@ public final class AgentOptions {
             paramLabel = "NAME",
             description = "Named database to use, which the agent must hold. Default: global")
     private @Nullable String database;
+
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
 
     private boolean diagnostics;
 
@@ -54,15 +62,32 @@ public final class AgentOptions {
         return token == null || token.isEmpty() ? null : token;
     }
 
-    /** Returns the address of a path of the HTTP API at the first agent, for the selected database. */
-    public URI address(String path) {
-        ClientOptions options = ClientOptions.of(agents).withDatabase(database);
-        return options.agents().get(0).resolve(DatabaseNames.path(options.database(), path));
-    }
-
     /** Returns the name of the selected database, which may be that of the global one; null if none is selected. */
     public @Nullable String database() {
+        ClientOptions.of(agents).withDatabase(database); // checks the name
         return database;
+    }
+
+    /**
+     * Refuses options that would have no effect. Their values from the environment or a file are no error.
+     *
+     * @param other the option that leaves them without effect, and why
+     */
+    public void refuse(String other, String... options) {
+        CommandLine line = Objects.requireNonNull(command).commandLine();
+        for (String option : options) {
+            if (line.getParseResult().hasMatchedOption(option)) {
+                throw new ParameterException(line, option + " has no effect with " + other + "; leave one of them out");
+            }
+        }
+    }
+
+    /** Returns the addresses of a path of the HTTP API at the agents, for the selected database. */
+    public List<URI> addresses(String path) {
+        ClientOptions options = ClientOptions.of(agents).withDatabase(database);
+        return options.agents().stream()
+                .map(agent -> agent.resolve(DatabaseNames.path(options.database(), path)))
+                .toList();
     }
 
     /** Connects to the first agent that answers. */

@@ -70,6 +70,13 @@ public final class Output {
         printer.finish();
     }
 
+    /** Prints the outcome of a command as a row if --json or --csv is given. People read it in a sentence, or need none. */
+    public void printForPrograms(List<String> columns, @Nullable Object... values) {
+        if (!isForPeople()) {
+            print(columns, List.of(Row.of(columns, values)));
+        }
+    }
+
     /** Prints rows with the same columns. */
     private final class Printer {
 

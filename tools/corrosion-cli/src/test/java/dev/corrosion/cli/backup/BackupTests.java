@@ -117,8 +117,10 @@ class BackupTests {
         agent.write("INSERT INTO todo (id, title) VALUES (4, 'written after the backup')");
         Path restored = directory.resolve("second");
         assertThat(restore("--directory=" + directory.resolve("first")).err())
-                .contains("there is already " + agent.database, "move the files");
+                .contains("a running node has opened " + agent.database);
         agent.close();
+        assertThat(restore("--directory=" + directory.resolve("first")).err())
+                .contains("there is already " + agent.database, "Move the files");
 
         assertThat(restore("--directory=" + restored).err()).contains("Start this node first");
         try (Corrosion first = open(restored, List.of());

@@ -1,0 +1,161 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.Row;
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.Sql;
+import dev.corrosion.crdt.TableReader;
+import dev.corrosion.crdt.ValueOrder;
+import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.PreparedStatements;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the values that a file has beside a table, in {@link DeferredChanges}: those of columns that its node did not declare, and
+ * of rows that it did not show. For a file that no node has open, such as a backup or one with rows that a snapshot has left out.
+ */
+public final class ParkedValues {
+
+    /** Receives each existing row that has parked values. */
+    public interface Visitor {
+        /**
+         * Receives a row.
+         *
+         * @param values the latest value of each column that has one, by its name in any case
+         * @param isInTable whether the table has a row with this key, which this one replaces
+         */
+        void accept(List<@Nullable Object> key, Map<String, @Nullable Object> values, boolean isInTable)
+                throws SQLException;
+    }
+
+    private final Connection connection;
+    private final String name;
+    private final @Nullable ReplicatedTable table;
+
+    private ParkedValues(Connection connection, String name, @Nullable ReplicatedTable table) {
+        this.connection = connection;
+        this.name = name;
+        this.table = table;
+    }
+
+    /** Returns the parked values of a table, whose name may be in another case; null if there are none. */
+    public static @Nullable ParkedValues of(Connection connection, String table) throws SQLException {
+        if (names(connection, "sqlite_schema", "name", DeferredChanges.TABLE).isEmpty()) {
+            return null;
+        }
+        List<String> declared = names(connection, "sqlite_schema", "name", table);
+        List<String> parked = names(connection, DeferredChanges.TABLE, "tbl", table);
+        String name = !declared.isEmpty() ? declared.get(0) : parked.size() == 1 ? parked.get(0) : table;
+        if (!parked.contains(name)) {
+            return null;
+        }
+        Long id =
+                names(connection, "sqlite_schema", "name", "__corrosion_table").isEmpty()
+                        ? null
+                        : PlainSql.numberOrNull(connection, "SELECT id FROM __corrosion_table WHERE name = ?", name);
+        return new ParkedValues(connection, name, id == null ? null : TableReader.read(connection, id, name));
+    }
+
+    private static List<String> names(Connection connection, String from, String column, String name)
+            throws SQLException {
+        String select = "SELECT DISTINCT " + column + " FROM " + from + " WHERE " + column + " = ? COLLATE NOCASE";
+        return PlainSql.list(connection, select, row -> row.getString(1), name);
+    }
+
+    /** Returns the columns that have parked values. */
+    public List<String> columns() throws SQLException {
+        String select = "SELECT DISTINCT cid FROM " + DeferredChanges.TABLE + " WHERE tbl = ? AND cid <> ? ORDER BY 1";
+        return PlainSql.list(connection, select, row -> row.getString(1), name, Change.SENTINEL);
+    }
+
+    /** The part of a change that all these files have. */
+    private record Cell(String column, @Nullable Object value, long colVersion, long cl) {
+
+        /** M1 to M4. */
+        boolean beats(Stamp shown, @Nullable Object shownValue) {
+            return colVersion != shown.colVersion()
+                    ? colVersion > shown.colVersion()
+                    : ValueOrder.compare(value, shownValue) > 0;
+        }
+    }
+
+    public void forEachRow(Visitor visitor) throws SQLException {
+        String ofTable = " FROM " + DeferredChanges.TABLE + " WHERE tbl = ?";
+        try (PreparedStatements statements = new PreparedStatements(connection);
+                ResultSet keys = statements.query("SELECT DISTINCT pk" + ofTable + " ORDER BY pk", name)) {
+            TableChanges changes = table == null ? null : new TableChanges(statements, table);
+            while (keys.next()) {
+                byte[] key = keys.getBytes(1);
+                List<Cell> cells = statements.list(
+                        "SELECT cid, val, cv, cl" + ofTable + " AND pk = ?",
+                        row -> new Cell(row.getString(1), SqlValues.read(row, 2), row.getLong(3), row.getLong(4)),
+                        name,
+                        key);
+                visit(
+                        statements,
+                        key,
+                        cells,
+                        changes == null || changes.hasOtherKey(key) ? null : changes.clock(),
+                        visitor);
+            }
+        }
+    }
+
+    /** @param clocks null if the table cannot have this row */
+    private static void visit(
+            PreparedStatements statements,
+            byte[] packed,
+            List<Cell> cells,
+            @Nullable ClockTables clocks,
+            Visitor visitor)
+            throws SQLException {
+        RowClock clock = clocks == null ? null : IncompleteRows.clock(statements, clocks, packed);
+        long shownLife = clock == null ? 0 : clock.causalLength();
+        long life = cells.stream().mapToLong(Cell::cl).max().orElseThrow();
+        if (life % 2 == 0 || life < shownLife) {
+            return;
+        }
+        List<@Nullable Object> key = PackedKey.unpack(packed);
+        Map<String, @Nullable Object> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        if (clocks != null && life == shownLife) {
+            readShown(statements, clocks.table(), key, values);
+        }
+        for (Cell cell : cells) {
+            Integer id = clocks == null || life != shownLife ? null : clocks.id(cell.column());
+            Stamp shown = id == null || clock == null ? null : clock.cell(id);
+            if (cell.cl() == life
+                    && !cell.column().equals(Change.SENTINEL)
+                    && (shown == null || cell.beats(shown, values.get(cell.column())))) {
+                values.put(cell.column(), cell.value());
+            }
+        }
+        visitor.accept(key, values, shownLife % 2 == 1);
+    }
+
+    private static void readShown(
+            PreparedStatements statements,
+            ReplicatedTable table,
+            List<@Nullable Object> key,
+            Map<String, @Nullable Object> values)
+            throws SQLException {
+        String select = "SELECT * FROM " + SqlNames.quote(table.name()) + " WHERE (" + Sql.names(table.key()) + ") = ("
+                + Sql.placeholders(key.size()) + ")";
+        try (ResultSet found = statements.query(select, key.toArray())) {
+            if (found.next()) {
+                Row row = PlainSql.row(found);
+                for (int i = 0; i < row.columns().size(); i++) {
+                    values.put(row.columns().get(i), row.get(i));
+                }
+            }
+        }
+    }
+}
