@@ -175,8 +175,8 @@ final class ConnectionFactory {
         int code = SqlErrors.code(e);
         if (code == SqlErrors.NOT_A_DATABASE || code == SqlErrors.CORRUPT) {
             return new CorrosionException(
-                    "the file " + file + " is damaged or not a SQLite database (" + SqlErrors.reason(e)
-                            + "); move it away, and the node copies all data from its peers",
+                    "the file " + file + " is damaged or not a SQLite database (" + SqlErrors.reason(e) + "); "
+                            + SqlErrors.START_ANEW,
                     e);
         }
         return new CorrosionException("cannot open the database " + file + ": " + SqlErrors.explain(e), e);

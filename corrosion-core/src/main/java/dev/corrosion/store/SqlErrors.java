@@ -64,6 +64,14 @@ public final class SqlErrors {
     static final String DISK_FAILED = ". The disk or its file system failed; see the log of the operating system,"
             + " and restart the node when the disk works again";
 
+    /**
+     * Advice for a database that cannot be used any more. It spares the rest of the data directory, where a named database may have
+     * its only copy.
+     */
+    public static final String START_ANEW =
+            "move the database file away, with every other file whose name begins like it."
+                    + " The node then copies all data from its peers; if it has none, restore a backup first";
+
     /** Maximum number of causes to search. */
     private static final int MAX_CAUSES = 16;
 
@@ -102,9 +110,7 @@ public final class SqlErrors {
                         ". A database file or a temporary file cannot be opened: check the permissions, the"
                                 + " directory for temporary files (SQLITE_TMPDIR) and the limit of open files"
                                 + " (ulimit -n)";
-                    case CORRUPT, NOT_A_DATABASE ->
-                        ". The database file is damaged: stop the node, move the file away with its -wal and -shm,"
-                                + " and start the node, which copies all data from its peers";
+                    case CORRUPT, NOT_A_DATABASE -> ". The database file is damaged: stop the node, and " + START_ANEW;
                     case READ_ONLY ->
                         ". The database file or its directory is not writable: check the permissions and the mount"
                                 + " options";

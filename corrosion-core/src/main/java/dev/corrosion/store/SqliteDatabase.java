@@ -77,7 +77,8 @@ final class SqliteDatabase implements Database {
     static SqliteDatabase open(Path file, DatabaseOptions options, ConnectionSetup setup) {
         Path real = resolve(file.toAbsolutePath().normalize());
         if (real.toString().indexOf('?') >= 0) {
-            throw new CorrosionException("the path of the database must not contain '?': " + real);
+            throw new CorrosionException("the path of the database must not contain '?': " + real
+                    + ". Change corrosion.node.data-directory");
         }
         DatabaseLock lock = DatabaseLock.take(real);
         Connection connection = null;
@@ -149,7 +150,10 @@ final class SqliteDatabase implements Database {
             }
             return directory.toRealPath().resolve(file.getFileName());
         } catch (IOException e) {
-            throw new CorrosionException("cannot find or create the directory of the database " + file + ": " + e, e);
+            throw new CorrosionException(
+                    "cannot find or create the directory of the database " + file + ": " + e
+                            + ". Set corrosion.node.data-directory to a directory that this user may write",
+                    e);
         }
     }
 

@@ -265,15 +265,15 @@ class FailureTest {
             assertThatThrownBy(() -> test.database.read(
                             c -> Statements.query(c, Statement.of("SELECT sum(length(bytes)) FROM large"))))
                     .isInstanceOf(CorrosionException.class)
-                    .hasMessageContaining("move the file away");
+                    .hasMessageContaining("move the database file away");
             assertThatThrownBy(() -> test.database
                             .write(c -> TestDatabase.run(c, "UPDATE large SET bytes = 1"))
                             .join())
-                    .hasMessageContaining("move the file away");
+                    .hasMessageContaining("move the database file away");
 
             assertThatThrownBy(() -> test.database.write(test.insert(2)).join())
                     .hasCauseInstanceOf(DatabaseClosedException.class)
-                    .hasMessageContaining("move the file away");
+                    .hasMessageContaining("move the database file away");
             assertThat(test.database.writerFailure()).isPresent();
             assertThat(test.values()).containsExactly(1L);
         }
@@ -295,7 +295,7 @@ class FailureTest {
             assertThatThrownBy(() -> new TestDatabase(file))
                     .isInstanceOf(CorrosionException.class)
                     .hasMessageContaining("damaged or not a SQLite database")
-                    .hasMessageContaining("move it away");
+                    .hasMessageContaining("move the database file away");
             Files.delete(file);
         }
         new TestDatabase(file).close();

@@ -88,7 +88,8 @@ final class ActorFile implements AutoCloseable {
         if (!Files.exists(file) || Files.size(file) > MAX_BYTES) {
             return null;
         }
-        return Content.parse(Files.readString(file));
+        return Content.parse(
+                Files.readString(file, StandardCharsets.ISO_8859_1)); // which, unlike UTF-8, takes any bytes
     }
 
     /** Opens the file for a database. The content is on disk when this returns. */

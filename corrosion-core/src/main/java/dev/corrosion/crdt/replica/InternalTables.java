@@ -2,6 +2,7 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -50,9 +51,9 @@ final class InternalTables {
             throw new CorrosionException("the database has format " + format + " of the replication state, this is"
                     + " format " + FORMAT + ": "
                     + (format != null && format > FORMAT
-                            ? "a newer version of Corrosion has opened it; use that version or a later one"
-                            : "it was created by a preview of Corrosion; start with a new file, which the other nodes"
-                                    + " will fill"));
+                            ? "a newer version of Corrosion has opened it; use that version or a later one, or "
+                            : "it was created by a preview of Corrosion; ")
+                    + SqlErrors.START_ANEW);
         }
         Tombstones.prepare(connection);
     }

@@ -123,7 +123,10 @@ public final class Replica implements ConnectionSetup {
                 }
             }
         } catch (IOException e) {
-            throw new CorrosionException("failed to read or write the file next to the database: " + e, e);
+            throw new CorrosionException(
+                    "failed to read or write the file *.actor next to the database: " + e
+                            + ". Check its owner and the space on the disk; or move it away, and the node takes a new identity",
+                    e);
         }
     }
 

@@ -10,6 +10,7 @@ import dev.corrosion.crdt.TableReader.Column;
 import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -131,8 +132,7 @@ final class ReplicatedTables {
                 + " VALUES (?, 1 + max(?, (SELECT coalesce(max(id), 0) FROM __corrosion_table))) ON CONFLICT DO NOTHING";
         if (PlainSql.update(connection, insert, table, lastRemoved(connection)) == 0) {
             throw new UnfitRowsException("the table " + table + " was replicated and has been dropped by another"
-                    + " program, while other nodes still have its rows. Restore the file from a backup, or start"
-                    + " with a new one, which the other nodes will fill");
+                    + " program, while other nodes still have its rows. To get them back, " + SqlErrors.START_ANEW);
         }
         ReplicatedTable added = put(connection, table);
         new ClockTables(added).create(connection, TableReader.keyAffinities(connection, added));

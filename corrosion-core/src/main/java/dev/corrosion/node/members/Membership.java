@@ -20,6 +20,7 @@ import dev.corrosion.protocol.ProtocolException;
 import dev.corrosion.protocol.PushPull;
 import dev.corrosion.protocol.SwimPacket;
 import dev.corrosion.protocol.Wire;
+import dev.corrosion.store.SqlErrors;
 import dev.corrosion.sync.SyncStateMachine;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.ExchangeResponder;
@@ -297,8 +298,8 @@ public final class Membership implements MemberView {
         return conflict.filter(seen -> loop.now() - seen.lastSeen() < CONFLICT_NANOS)
                 .map(seen -> "the node at " + seen.address() + " has the same actor id as this one ("
                         + swim.self().id()
-                        + "): one database file is a copy of the other. Stop one of the nodes and start it with an"
-                        + " empty data directory; it will fetch everything from the cluster");
+                        + "): one database file is a copy of the other. Stop one of the nodes, and "
+                        + SqlErrors.START_ANEW);
     }
 
     private void handle(SwimEvent event) {

@@ -6,6 +6,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.TextFile;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.OpeningException.Reason;
+import dev.corrosion.store.SqlErrors;
 import dev.corrosion.transport.identity.Revocations;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +41,8 @@ public final class RevocationList {
                         Reason.CERTIFICATES,
                         "this node itself, actor " + self
                                 + ", has been revoked (corrosion.security.revoked) and is excluded from the cluster."
-                                + " Start it with an empty data directory and new certificates, or remove it from the list");
+                                + " If that is a mistake, remove it from the list. Otherwise give it new certificates, and "
+                                + SqlErrors.START_ANEW);
             }
             return revoked;
         } catch (IllegalArgumentException e) {
@@ -65,7 +67,10 @@ public final class RevocationList {
                     .toList();
         } catch (IOException e) {
             String why = e instanceof NoSuchFileException ? "the file does not exist" : String.valueOf(e.getMessage());
-            throw new CorrosionException("the revocation list in " + file + " cannot be read: " + why, e);
+            throw new CorrosionException(
+                    "the revocation list in " + file + " cannot be read: " + why
+                            + ". Provide it, empty if nothing is revoked, or correct corrosion.security.revoked-file",
+                    e);
         }
     }
 }

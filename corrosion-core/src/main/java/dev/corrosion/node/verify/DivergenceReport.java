@@ -2,6 +2,7 @@ package dev.corrosion.node.verify;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.RowKey;
+import dev.corrosion.store.SqlErrors;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -105,7 +106,7 @@ final class DivergenceReport {
                 ? "They were repaired: both nodes now have the larger value of each cell. Check whether that is the right one."
                 : (what.rows() - what.repaired())
                         + " could not be repaired, because no record says which value is right: write the right values on the"
-                        + " node that has them, or start the node with the wrong copy with an empty data directory.";
+                        + " node that has them, or stop the node with the wrong copy and " + SqlErrors.START_ANEW + ".";
         return found + outcome + " The cause is a change to a file without its node, a disk error, or a bug";
     }
 }

@@ -26,7 +26,10 @@ final class BackupCheck {
         }
         if (BackupChecksum.isPresent(backup)) {
             if (!BackupChecksum.matches(backup)) {
-                throw damaged(backup, "its checksum does not match, so it was changed or cut, or is no backup");
+                throw refusal(
+                        backup + " is damaged: its checksum does not match, so it was changed or cut, or is no backup."
+                                + " Use another backup. If you have edited it, restore a copy without the checksum: "
+                                + copyCommand(backup));
             }
             for (String suffix : List.of("-wal", "-journal")) {
                 Path log = Path.of(backup.toRealPath() + suffix);
@@ -76,8 +79,8 @@ final class BackupCheck {
     private static CorrosionException ofAnother(Path backup, String actual, String option, String wanted) {
         return refusal(backup + " is a backup of " + actual + ", not of " + wanted
                 + ". Select its database with --database "
-                + option + ". To put its rows into another database on purpose, restore a copy that says so: sqlite3 "
-                + backup + " \"VACUUM INTO 'copy.db'\" && sqlite3 copy.db \"REPLACE INTO __corrosion_meta VALUES ('"
+                + option + ". To put its rows into another database on purpose, restore a copy that says so: "
+                + copyCommand(backup) + " && sqlite3 copy.db \"REPLACE INTO __corrosion_meta VALUES ('"
                 + DatabaseNames.LABEL + "', '" + wanted + "')\"");
     }
 
@@ -88,6 +91,10 @@ final class BackupCheck {
 
     private static String meta(Path backup, String name) {
         return value(backup, "SELECT coalesce(max(value), '') FROM __corrosion_meta WHERE name = '" + name + "'");
+    }
+
+    private static String copyCommand(Path backup) {
+        return "sqlite3 " + backup + " \"VACUUM INTO 'copy.db'\"";
     }
 
     private static boolean has(Path backup, String table) {

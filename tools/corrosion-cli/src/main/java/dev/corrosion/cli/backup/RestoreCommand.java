@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Restores deleted rows of a table from a backup, or the database of a cluster that has lost all nodes.",
         footer = {
-            "A single lost node needs no backup: start it with an empty data directory.",
+            "A single lost node needs no backup of a database that other nodes have: it copies their data.",
             "",
             "Examples:",
             "  corrosion restore backup.db --table todo --where \"owner = 7\" --dry-run",
