@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeActivity.Part;
 import dev.corrosion.NodeActivity.Queue;
+import dev.corrosion.SyncState;
 import dev.corrosion.node.replication.RestoredDatabase;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.store.DatabaseLoad;
@@ -98,7 +99,13 @@ final class ActivityReport {
         problems.put(Part.DATABASE, database);
         problems.put(
                 Part.MEMBERSHIP, parts.membership().identityConflict().stream().toList());
-        problems.put(Part.SYNC, parts.tombstones().problem().stream().toList());
+        SyncState state = parts.antiEntropy().progress().state();
+        List<String> sync =
+                new ArrayList<>(parts.tombstones().problem().stream().toList());
+        if (state.phase() == SyncState.Phase.UNFIT) {
+            sync.add(state.reason());
+        }
+        problems.put(Part.SYNC, sync);
         problems.put(Part.TRANSPORT, parts.security().problems());
         return problems;
     }

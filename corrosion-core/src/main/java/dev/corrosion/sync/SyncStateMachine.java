@@ -56,13 +56,15 @@ public final class SyncStateMachine {
      * @param seeds the configured seed nodes
      * @param snapshot the progress of a snapshot that is being fetched or installed
      * @param preparing why clients must be refused although the data is here
+     * @param hidden the rows of its own tables that the node hides, with the remedy
      */
     public record Facts(
             InitialSync.Facts sync,
             Others others,
             List<String> seeds,
             Optional<String> snapshot,
-            Optional<String> preparing) {}
+            Optional<String> preparing,
+            Optional<String> hidden) {}
 
     private record Transition(Phase to, BooleanSupplier condition, Supplier<String> reason) {}
 
@@ -75,6 +77,7 @@ public final class SyncStateMachine {
             new Transition(Phase.JOINING, this::isJoining, () -> "this node is not synced yet: " + joiningActivity()),
             new Transition(Phase.PREPARING, () -> preparing().isPresent(), () -> preparing()
                     .orElse("")),
+            new Transition(Phase.UNFIT, this::isUnfit, () -> hidden().orElse("")),
             new Transition(Phase.STANDALONE, this::isStandalone, () -> ""),
             new Transition(Phase.CURRENT, this::isCurrent, () -> ""),
             new Transition(Phase.ISOLATED, this::isSynced, this::missingEvidence),
@@ -89,6 +92,9 @@ public final class SyncStateMachine {
     private Duration alone;
     private boolean wasCurrent;
     private boolean hasBeenCurrent;
+
+    /** Whether the node has caught up without hiding rows. From then on no row of another node takes it out of service. */
+    private boolean hasFitted;
 
     /** Whether the node was current when the last other member left, and has met none since. */
     private boolean isLast;
@@ -172,6 +178,7 @@ public final class SyncStateMachine {
         hasBeenCurrent |= wasCurrent;
         alone = facts.sync().members().isEmpty() ? alone.plusNanos(now - updatedAt) : Duration.ZERO;
         updatedAt = now;
+        hasFitted = hasFitted || state().hasCaughtUp();
     }
 
     public SyncState state() {
@@ -189,6 +196,14 @@ public final class SyncStateMachine {
 
     private Optional<String> preparing() {
         return facts.preparing();
+    }
+
+    private boolean isUnfit() {
+        return !hasFitted && hidden().isPresent();
+    }
+
+    private Optional<String> hidden() {
+        return facts.hidden();
     }
 
     private boolean isStandalone() {

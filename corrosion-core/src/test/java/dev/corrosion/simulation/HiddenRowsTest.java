@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.corrosion.NodeMetric;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.SyncState.Phase;
 import dev.corrosion.node.SimulatedNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,6 +73,8 @@ class HiddenRowsTest {
         cluster.assertEverywhere("SELECT count(*) FROM orders UNION ALL SELECT count(*) FROM refunds", "[15]", "[5]");
         assertHides(a, "orders hides 5 rows", "CHECK constraint failed: state IN ('new', 'paid')", "such as (16)");
         assertThat(hidden(b)).isEqualTo(5);
+        assertUnfit(a);
+        assertUnfit(b);
 
         rollOut(WIDE, volumes);
         cluster.assertEverywhere("SELECT count(*) FROM orders UNION ALL SELECT count(*) FROM refunds", "[20]", "[5]");
@@ -103,6 +106,7 @@ class HiddenRowsTest {
         for (Machine machine : List.of(b, c)) {
             assertThat(node(machine).query("SELECT * FROM t INDEXED BY t_v")).hasSize(3 - hidden);
             assertHides(machine, "t hides " + hidden + " row", reason);
+            assertUnfit(machine);
         }
         cluster.stop(a);
         a.wipe();
@@ -124,6 +128,9 @@ class HiddenRowsTest {
         cluster.write(a, "UPDATE orders SET state = iif(id = 1, 'refunded', 'new')");
         assertThat(rows(b)).containsExactly("[2, two, new]");
         assertThat(seen.get()).hasSize(1);
+        assertHides(b, "orders hides 1 row");
+        assertThat(node(b).syncState().phase()).isEqualTo(Phase.CURRENT);
+        assertThat(node(b).status().problems()).isEmpty();
 
         cluster.write(a, "UPDATE orders SET note = 'later' WHERE id = 1");
         assertThat(rows(b)).containsExactly("[2, two, new]");
@@ -193,9 +200,11 @@ class HiddenRowsTest {
     @Test
     @Tag("long")
     void snapshotHandsHiddenRowsOn() {
-        cluster.start(WIDE, a, b);
-        cluster.write(a, "INSERT INTO orders VALUES (1, 'one', 'refunded'), (2, 'two', 'new'), (3, 'three', 'new')");
+        cluster.start(WIDE, a, b, c);
+        cluster.write(a, "INSERT INTO orders VALUES (3, 'three', 'new')");
         cluster.stop(b);
+        cluster.stop(c);
+        cluster.write(a, "INSERT INTO orders VALUES (1, 'one', 'refunded'), (2, 'two', 'new')");
         cluster.write(a, "DELETE FROM orders WHERE id = 3");
         cluster.passRetention();
 
@@ -210,6 +219,33 @@ class HiddenRowsTest {
         assertThat(node(c).status().counters()).containsEntry("corrosion.snapshots.installed", 1L);
         assertThat(rows(c)).containsExactly("[1, one, refunded]", "[2, two, new]");
         assertHidesNothing(c);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void newNodeIsNeverReadyUntilTheRowsAreCorrectedElsewhere(boolean volume) {
+        cluster.start(WIDE, a, b);
+        cluster.stop(b);
+        cluster.write(a, "INSERT INTO orders VALUES (1, 'one', 'refunded'), (2, 'two', 'refunded')");
+        if (!volume) {
+            b.wipe();
+        }
+        b.schema = NARROW;
+        b.waitForSync = Duration.ofSeconds(30);
+        b.start();
+
+        assertThat(world.runUntil(() -> node(b).syncState().isReady(), Duration.ofSeconds(40)))
+                .isFalse();
+        assertUnfit(b);
+
+        cluster.write(a, "UPDATE orders SET state = 'paid' WHERE id = 1", "DELETE FROM orders WHERE id = 2");
+        assertThat(rows(b)).containsExactly("[1, one, paid]");
+        assertHidesNothing(b);
+    }
+
+    private static void assertUnfit(Machine machine) {
+        assertThat(node(machine).syncState().isReady()).isFalse();
+        assertThat(node(machine).status().problems()).singleElement().asString().contains("hides", "Declare the table");
     }
 
     private void rollOut(String schema, boolean volumes) {
@@ -252,6 +288,7 @@ class HiddenRowsTest {
 
     private static void assertHidesNothing(Machine machine) {
         assertThat(hidden(machine)).isZero();
+        assertThat(node(machine).syncState().isReady()).isTrue();
         assertThat(node(machine).status().warnings()).noneMatch(warning -> warning.contains("hides"));
     }
 }

@@ -18,6 +18,11 @@ public record SyncState(Phase phase, boolean synced, boolean copying, String rea
         JOINING,
         /** It has the data of its named database, but refuses clients until tables have been moved there. */
         PREPARING,
+        /**
+         * It hides rows of its own tables, and has not caught up without such rows since its start. It is not ready, but answers, so
+         * that the rows or the schema can be corrected through it.
+         */
+        UNFIT,
         /** It has seed nodes and has never reached one. It answers, but only has its own writes. */
         UNCONNECTED,
         /** It answers with the data of an earlier run or of a backup, and has not caught up with a member since. */
@@ -56,6 +61,11 @@ public record SyncState(Phase phase, boolean synced, boolean copying, String rea
     /** Returns whether there is no more data to wait for: the node has caught up since its start, or is the only one. */
     public boolean hasCaughtUp() {
         return isCurrent() || phase == Phase.ISOLATED;
+    }
+
+    /** Returns whether a rollout may go on, and the node may get traffic. */
+    public boolean isReady() {
+        return phase != Phase.UNFIT && unavailable().isEmpty();
     }
 
     /** See {@link Corrosion#unavailable}. */

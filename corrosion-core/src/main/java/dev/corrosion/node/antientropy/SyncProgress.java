@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.SyncState;
+import dev.corrosion.crdt.HiddenTable;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.Applier;
 import dev.corrosion.node.runtime.MemberView;
@@ -86,6 +87,9 @@ public final class SyncProgress {
         this.phase = machine.phase();
         this.state = machine.state();
         states.tryEmitNext(state).orThrow();
+        if (state.phase() == SyncState.Phase.UNFIT) {
+            logUnfit(state);
+        }
     }
 
     /** A node without seed nodes has nobody to wait for, except the members of its last run. */
@@ -188,7 +192,11 @@ public final class SyncProgress {
                 members.others(),
                 context.options().cluster().bootstrap(),
                 snapshot,
-                members.preparing());
+                members.preparing(),
+                context.replica().hidden().tables().stream()
+                        .filter(table -> !table.tolerated())
+                        .map(HiddenTable::describe)
+                        .reduce((one, other) -> one + "; " + other));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the next decision tries again
@@ -252,10 +260,17 @@ public final class SyncProgress {
                             + " data that it has, which is right if it is the first node",
                     context.options().cluster().bootstrap());
         }
+        if (next.phase() == SyncState.Phase.UNFIT && state.phase() != SyncState.Phase.UNFIT) {
+            logUnfit(next);
+        }
         state = next;
         synchronized (states) {
             states.emitNext(next, Sinks.EmitFailureHandler.FAIL_FAST);
         }
+    }
+
+    private static void logUnfit(SyncState unfit) {
+        log.error("This node is not ready, because {}", unfit.reason());
     }
 
     /** Completes {@link #states}. Any thread. */

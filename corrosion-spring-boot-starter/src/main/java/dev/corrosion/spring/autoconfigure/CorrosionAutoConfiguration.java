@@ -38,6 +38,7 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -264,6 +265,12 @@ public final class CorrosionAutoConfiguration {
             ObjectProvider<CorrosionDatabases> databases) {
         return new ReadinessGate(
                 Databases.global(corrosion, databases), bootstrap(options, connection), properties.readiness());
+    }
+
+    @Bean
+    HiddenRowsGate corrosionHiddenRowsGate(
+            Corrosion corrosion, ObjectProvider<CorrosionDatabases> databases, ApplicationContext context) {
+        return new HiddenRowsGate(Databases.of(corrosion, databases), context);
     }
 
     static List<String> bootstrap(ObjectProvider<CorrosionOptions> options, CorrosionConnectionDetails connection) {

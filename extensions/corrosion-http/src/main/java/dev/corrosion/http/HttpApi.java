@@ -220,10 +220,10 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
             throw ApiException.methodNotAllowed("GET");
         }
         // A rollout must not replace the next holder before this one has its copies.
-        boolean ready = corrosion.unavailable().isEmpty()
+        boolean ready = corrosion.syncState().isReady()
                 && (request instanceof DatabaseRequest
                         || named.values().stream()
-                                .allMatch(api -> api.corrosion.unavailable().isEmpty()));
+                                .allMatch(api -> api.corrosion.syncState().isReady()));
         return Responses.json(
                 ready ? 200 : ApiException.UNAVAILABLE, json -> json.writeBooleanProperty("ready", ready));
     }

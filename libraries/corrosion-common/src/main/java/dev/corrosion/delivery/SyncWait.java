@@ -72,8 +72,7 @@ final class SyncWait {
             }
             return true;
         }
-        boolean begins =
-                isOver && (now == null || (!now.copying() && now.unavailable().isEmpty()));
+        boolean begins = isOver && (now == null || (!now.copying() && now.isReady()));
         if (begins && !first.isZero()) {
             log.notSynced(now, first, true);
         }

@@ -201,6 +201,7 @@ public final class NamedNode {
      */
     private Mono<Void> awaitCatalogue() {
         Predicate<SyncState> isEnough = state -> state.hasCaughtUp()
+                || state.synced()
                 || (!database.failsAlone()
                         && state.unavailable().isEmpty()
                         && (hasWaited || state.phase() == Phase.UNCONNECTED));

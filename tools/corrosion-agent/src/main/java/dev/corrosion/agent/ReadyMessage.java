@@ -1,6 +1,7 @@
 package dev.corrosion.agent;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.SyncState;
 import dev.corrosion.http.autoconfigure.HttpServerLifecycle;
 import java.time.Duration;
 import java.util.Objects;
@@ -29,7 +30,7 @@ class ReadyMessage {
     void ready(ApplicationReadyEvent event) {
         corrosion
                 .syncStates()
-                .filter(state -> state.unavailable().isEmpty())
+                .filter(SyncState::isReady)
                 .next()
                 .elapsed()
                 .filter(ready -> server.isRunning())
