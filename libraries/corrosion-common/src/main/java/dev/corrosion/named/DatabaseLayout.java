@@ -54,10 +54,7 @@ public final class DatabaseLayout {
     /** Returns the options of a named node, without seed nodes. Its security is that of the cluster. */
     public CorrosionOptions.Builder named(CorrosionOptions application, String name) {
         CorrosionOptions.Builder options = like(application)
-                .database(application
-                        .database()
-                        .resolveSibling("databases")
-                        .resolve(name)
+                .database(DatabaseNames.directory(application.database().resolveSibling(""), name)
                         .resolve(DatabaseNames.FILE))
                 .clusterId(clusterId(application.cluster().id(), name))
                 .bootstrap(List.of());

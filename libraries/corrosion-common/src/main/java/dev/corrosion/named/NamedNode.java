@@ -65,7 +65,7 @@ public final class NamedNode {
         this.configured = options.build();
         this.schema = configured.schema();
         this.holders = new Holders(database);
-        this.incomplete = configured.database().resolveSibling("incomplete");
+        this.incomplete = configured.database().resolveSibling(DatabaseNames.INCOMPLETE);
         this.directory = Objects.requireNonNull(incomplete.getParent());
         this.isNew = Files.exists(incomplete) || !Files.exists(configured.database());
     }
