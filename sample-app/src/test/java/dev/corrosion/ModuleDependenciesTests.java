@@ -36,7 +36,7 @@ class ModuleDependenciesTests {
 
     /** Packages of corrosion-api and corrosion-common. */
     private static final Pattern SHARED =
-            Pattern.compile("dev\\.corrosion(\\.(sql|memory|delivery|values|internal)(\\..*)?)?");
+            Pattern.compile("dev\\.corrosion(\\.(sql|memory|delivery|named|values|internal)(\\..*)?)?");
 
     /** Packages and classes of other modules by module. A module is named after its package below {@code dev.corrosion}. */
     private static final Map<String, Set<String>> ALLOWED = Map.ofEntries(

@@ -1,6 +1,7 @@
 package dev.corrosion.simulation;
 
 import static dev.corrosion.named.ExistingTables.REFUSE;
+import static dev.corrosion.simulation.Shop.forgotten;
 import static dev.corrosion.simulation.Shop.read;
 import static dev.corrosion.simulation.Shop.warnings;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -85,10 +86,6 @@ class NamedDatabaseTest {
                         .findFirst()
                         .orElseThrow()
                         .content());
-    }
-
-    private static List<String> forgotten(String advice) {
-        return List.of(advice.replaceFirst(".*corrosion.database.forget=", "").split(",", -1));
     }
 
     @ParameterizedTest

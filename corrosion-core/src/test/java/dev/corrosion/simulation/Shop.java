@@ -107,6 +107,11 @@ final class Shop implements AutoCloseable {
         return machine.named().process().node().status().warnings();
     }
 
+    /** Returns the IDs with which an advice ends. */
+    static List<String> forgotten(String advice) {
+        return List.of(advice.replaceFirst(".*corrosion.database.forget=", "").split(",", -1));
+    }
+
     /** Returns a time that is some seconds ahead, for a column that lets rows expire. */
     long in(int seconds) {
         return world.time.clock(Duration.ofSeconds(seconds)).millis();

@@ -158,6 +158,78 @@ class TableMoveTest {
         assertThat(read(b, COUNT)).containsExactly("100");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Start the other holders", "forget="})
+    void waitsForAHolderThatMayHaveWritten(String advice) {
+        formerly(orders(2));
+        shop.start(a, IGNORE);
+        shop.start(b, IGNORE);
+        shop.cluster.stop(a);
+        shop.write(b, "INSERT INTO orders (id, item) VALUES (1, 'new')");
+        shop.cluster.stop(b);
+        String refusal = shop.refusal(a, MOVE);
+        assertThat(refusal).contains("caught up with another holder", advice);
+
+        if (advice.equals("forget=")) {
+            a.forget = Shop.forgotten(refusal);
+            shop.start(a, MOVE);
+            assertThat(read(a, ITEMS)).containsExactly("tea", "tea");
+        } else {
+            shop.begin(b, MOVE);
+            assertThat(shop.refusal(a, MOVE)).contains("already has rows");
+            shop.start(a, IGNORE);
+            assertThat(read(a, ITEMS)).containsExactly("new");
+        }
+    }
+
+    @Test
+    void longerTimeoutLetsItCompareWithTheMembers() {
+        formerly(orders(1));
+        a.patience = Duration.ofMillis(300);
+        assertThat(shop.refusal(a, MOVE)).contains("lacks transactions", "increase corrosion.readiness.timeout");
+
+        a.patience = Duration.ofSeconds(10);
+
+        shop.start(a, MOVE);
+    }
+
+    /** Nodes of all versions compare their digests, and a moved table is not moved again. */
+    @Test
+    void keepsTheRecordsOfEarlierVersions() {
+        String digest = "1 943e17d6828c57c9ff285529ebcda624a004121c605fdc4f82beaad916cc4154";
+        a.schema = ORDERS + OUTBOX + "CREATE TABLE notes (id INTEGER PRIMARY KEY);";
+        formerly(orders(1));
+        shop.start(a, MOVE);
+        assertThat(read(a, "SELECT digest FROM named_database_moves WHERE name = 'orders' AND state = 'done'"))
+                .containsExactly(digest);
+        shop.write(a, "UPDATE named_database_moves SET digest = NULL WHERE name = 'notes'");
+        shop.write(a, "INSERT INTO notes VALUES (1)");
+        shop.write(a, "DELETE FROM orders");
+
+        world.cutOff(a);
+        shop.start(a, MOVE);
+        world.links.heal();
+        shop.start(a, MOVE);
+
+        assertThat(read(a, ITEMS)).isEmpty();
+        assertThat(read(a, "SELECT id FROM notes")).containsExactly("1");
+    }
+
+    @Test
+    void hiddenRowsDoNotVanish() {
+        formerly(orders(1));
+        a.schema = ORDERS.replace("item TEXT", "item TEXT CHECK (item = 'cocoa')");
+        formerly();
+        assertThat(shop.refusal(a, REFUSE)).contains("would begin without the rows");
+        assertThat(shop.refusal(a, MOVE)).contains("beside that table", "start once without corrosion.database.name");
+
+        a.schema = ORDERS;
+        formerly();
+        shop.start(a, MOVE);
+
+        assertThat(read(a, ITEMS)).containsExactly("tea");
+    }
+
     @Test
     void waitsForTheFormerRelease() {
         shop.startGlobal(a);

@@ -51,6 +51,10 @@ public final class NamedNode {
     private final Path incomplete;
 
     private final boolean isNew;
+
+    /** Whether all files in the directory are from this start. */
+    private final boolean wasEmpty;
+
     private volatile List<SchemaSource> schema;
     private volatile boolean hasWaited;
 
@@ -68,6 +72,8 @@ public final class NamedNode {
         this.incomplete = configured.database().resolveSibling(DatabaseNames.INCOMPLETE);
         this.directory = Objects.requireNonNull(incomplete.getParent());
         this.isNew = Files.exists(incomplete) || !Files.exists(configured.database());
+        String[] files = directory.toFile().list();
+        this.wasEmpty = files == null ? Files.notExists(directory) : files.length == 0;
     }
 
     public SeedRegistry registry() {
@@ -123,7 +129,7 @@ public final class NamedNode {
     /** Cleans up after a failed start. A blank database is removed, so that a backup or another schema can take its place. */
     public void abandon() {
         holders.close();
-        if (isBlank) {
+        if (isBlank && wasEmpty) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, DatabaseNames.FILE + "*")) {
                 for (Path file : files) {
                     Files.delete(file);
@@ -160,11 +166,11 @@ public final class NamedNode {
                 .repeatWhenEmpty(again -> again)
                 .flatMap(hasData -> {
                     if (!hasData) {
-                        return Mono.error(noSource(node, move));
+                        return Mono.error(noSource(node));
                     }
                     holders.warn("joining", null);
                     move.requireSourceUnchanged();
-                    boolean wasBlank = isNew && move.hasNoRecord();
+                    boolean wasBlank = move.hasNoRecord();
                     return decide(move)
                             .doOnError(NamedDatabaseException.class, e -> isBlank = wasBlank && move.hasNoDecision());
                 })
@@ -175,13 +181,9 @@ public final class NamedNode {
     private Mono<Void> decide(TableMove move) {
         return Mono.defer(() -> {
             List<SchemaSource> declared = schema;
-            if (move.open(declared).isEmpty()) {
-                return Mono.empty();
-            }
-            Mono<?> known = database.existingTables() == ExistingTables.MOVE && !hasWaited
-                    ? await(global, SyncState::hasCaughtUp)
-                    : awaitCatalogue();
-            return known.then(move.decide(declared));
+            return move.open(declared).isEmpty()
+                    ? Mono.empty()
+                    : awaitCatalogue().then(move.decide(declared));
         });
     }
 
@@ -200,11 +202,12 @@ public final class NamedNode {
      * merges with the others when they meet, and a table that began empty can still be moved.
      */
     private Mono<Void> awaitCatalogue() {
+        boolean moves = database.existingTables() == ExistingTables.MOVE;
         Predicate<SyncState> isEnough = state -> state.hasCaughtUp()
                 || state.synced()
                 || (!database.failsAlone()
                         && state.unavailable().isEmpty()
-                        && (hasWaited || state.phase() == Phase.UNCONNECTED));
+                        && (hasWaited || (!moves && state.phase() == Phase.UNCONNECTED)));
         return await(global, isEnough).flatMap(isMet -> {
             hasWaited |= !isMet;
             SyncState state = global.syncState();
@@ -238,8 +241,9 @@ public final class NamedNode {
                 .publishOn(database.scheduler());
     }
 
-    private NamedDatabaseException noSource(Corrosion node, TableMove move) {
+    private NamedDatabaseException noSource(Corrosion node) {
         NodeStatus status = node.status();
+        isBlank = status.versions().keySet().stream().allMatch(node.actorId()::equals);
         Map<String, Member> members = Holders.byId(global.status().members());
         List<Holders.Entry> sources =
                 holders.all().stream().filter(holders::counts).toList();
@@ -251,7 +255,6 @@ public final class NamedNode {
                     "Check that all holders have the same corrosion.database.secret, and that UDP packets reach"
                             + " corrosion.database.port.");
         }
-        isBlank = status.versions().keySet().stream().allMatch(node.actorId()::equals) && move.hasNoRecord();
         return database.refusal(
                 "exists, but this node has no copy of it, and none of its holders is running: " + listed,
                 "Start one of them, or restore a backup into the empty directory " + directory

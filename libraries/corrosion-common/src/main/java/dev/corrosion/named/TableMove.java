@@ -154,7 +154,9 @@ final class TableMove {
             return Mono.defer(() -> moves ? move(schema, open, done) : beginEmpty(open))
                     // What another holder has decided meanwhile comes first.
                     .onErrorResume(
-                            e -> e instanceof NamedDatabaseException && !done.containsAll(withState(DONE)),
+                            e -> e instanceof NamedDatabaseException
+                                    && !(done.containsAll(withState(DONE))
+                                            && open(schema).containsAll(open)),
                             e -> decide(schema));
         });
     }
@@ -248,7 +250,7 @@ final class TableMove {
                     // Their last writes may have reached other members only. The first comparison may have begun before
                     // they left.
                     long compared = global.status().activity().sync().completed() + 2;
-                    return await(() -> writers(schema).or(() -> lag(compared)));
+                    return await(() -> writers(schema).or(() -> lag(compared)).or(this::absentHolders));
                 }))
                 .then(Mono.defer(() -> copy(schema)));
     }
@@ -301,6 +303,19 @@ final class TableMove {
                         database.refusal(
                                 "cannot take over tables while the global database lacks transactions of its members",
                                 "Start again when corrosion status shows no missing versions, or increase corrosion.readiness.timeout."));
+    }
+
+    /** A holder that this node has not caught up with may have moved the tables already, or have written to them. */
+    private Optional<NamedDatabaseException> absentHolders() {
+        List<Holders.Entry> others = holders.all().stream()
+                .filter(entry -> holders.isOther(entry) && holders.counts(entry))
+                .toList();
+        return others.isEmpty() || node.syncState().synced()
+                ? Optional.empty()
+                : Optional.of(database.refusal(
+                        "cannot take over tables before this node has caught up with another holder, such as "
+                                + others.get(0),
+                        "Start the other holders as well. If all are lost for good, set " + Holders.forget(others)));
     }
 
     private Mono<Void> copy(List<SchemaSource> schema) {
