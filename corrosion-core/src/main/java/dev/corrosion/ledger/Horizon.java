@@ -76,6 +76,16 @@ public record Horizon(Map<ActorId, Long> versions, Map<String, Long> floors) {
         return Generations.startedAt(this);
     }
 
+    /** Returns whether actors may have been dropped from the ledger (G4). */
+    public boolean mayHaveForgottenActors() {
+        return generation() > Generations.KEPT;
+    }
+
+    /** Returns whether these versions include all up to this horizon. Those of a new node do not at first. */
+    public boolean isHeldBy(Map<ActorId, ActorVersions> holds) {
+        return isPassedBy(holds, new Horizon(Map.of(Generations.COUNTER, generation()), Map.of()));
+    }
+
     /** Returns whether something was collected of an actor, or it is marked as gone. */
     public boolean mentions(ActorId actor) {
         return Generations.isEntered(this, actor);

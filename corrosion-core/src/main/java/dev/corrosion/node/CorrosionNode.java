@@ -277,6 +277,11 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
         }
 
         @Override
+        public void recovered(String reason) {
+            replication.writer().stopRefusing(reason);
+        }
+
+        @Override
         public void recorded(long version) {
             replication.publish(version, null);
         }

@@ -109,6 +109,7 @@ final class StatusReport {
         warnings.addAll(parts.clocks().warnings());
         warnings.addAll(parts.expiry().warnings());
         warnings.addAll(parts.backups().warnings());
+        warnings.addAll(parts.antiEntropy().leftOut().warnings());
         List<String> tables = parts.context().replica().tables().stream()
                 .map(ReplicatedTable::name)
                 .toList();

@@ -78,12 +78,13 @@ final class FleetOutcome {
                 process -> process.node().status().activity().sync().synced() ? List.of() : List.of("is not synced"));
     }
 
-    /** Rows that were lost in part and wrong clocks are reasons to warn; different schemas are none. */
+    /** Rows that were lost in part or left out of a snapshot, and wrong clocks, are reasons to warn; different schemas are none. */
     void checkWarnings() {
         boolean mayHaveLostRows = fleet.lostDisks() > 0 && fleet.history.uncertainRows() > 0;
         boolean hasWrongClocks = world.machines.stream().anyMatch(machine -> !machine.skew.isZero());
         eventually(Check.NO_WARNINGS, process -> process.node().status().warnings().stream()
                 .filter(warning -> !hasWrongClocks || !warning.contains("check the clocks"))
+                .filter(warning -> !warning.contains("-left-out-"))
                 .filter(warning -> !mayHaveLostRows || warning.contains("schema"))
                 .toList());
     }

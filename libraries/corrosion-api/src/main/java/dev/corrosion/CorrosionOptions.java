@@ -483,7 +483,7 @@ public record CorrosionOptions(
         /**
          * Sets how long the record of a deleted row is kept at least. It is also kept until all members have received
          * it. A node that was away for longer and has missed the deletion takes over a copy of a member's database and
-         * merges its own writes into it. Default: 24 h.
+         * merges what the copy lacks into it. Default: 24 h.
          */
         public Builder tombstoneRetention(Duration tombstoneRetention) {
             this.tombstoneRetention = tombstoneRetention;

@@ -14,6 +14,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,24 +34,20 @@ public final class RowLookup implements AutoCloseable {
     private final List<ReplicatedTable> tables;
 
     /** Transaction that has left a record. */
-    public record Origin(ActorId actor, long version) {}
+    public record Origin(ActorId actor, long version, String ts) {}
+
+    /** Cell that has been written. */
+    public record Cell(@Nullable Object value, long colVersion, Origin origin) {}
 
     /**
      * Latest life of a row.
      *
      * @param cl causal length; 0 if the row is unknown
-     * @param creation transaction that began this life; null if the records do not tell any more
+     * @param creation transaction that began this life, or deleted the row; null if the records do not tell any more
      * @param writers transactions that have written its cells last
-     * @param values values of the cells that have been written, by column
-     * @param firstColVersion column version with which the row is recorded anew: the time of its last write, if its column
-     *     versions are times (W4), and otherwise 1
+     * @param cells cells that have been written, by column
      */
-    public record Found(
-            long cl,
-            @Nullable Origin creation,
-            Set<Origin> writers,
-            Map<String, @Nullable Object> values,
-            long firstColVersion) {
+    public record Found(long cl, @Nullable Origin creation, Set<Origin> writers, Map<String, Cell> cells) {
 
         public boolean lives() {
             return cl % 2 == 1;
@@ -60,12 +57,11 @@ public final class RowLookup implements AutoCloseable {
     /** Collects the records of a row. */
     private static final class Life {
         long cl;
-        long colVersion;
 
         @Nullable Origin creation;
 
         final Set<Origin> writers = new HashSet<>();
-        final Map<String, @Nullable Object> values = new LinkedHashMap<>();
+        final Map<String, Cell> cells = new LinkedHashMap<>();
     }
 
     public RowLookup(Connection connection, List<ReplicatedTable> tables) {
@@ -79,16 +75,11 @@ public final class RowLookup implements AutoCloseable {
         List<@Nullable Object> key = PackedKey.unpack(pk);
         Optional<ReplicatedTable> known = ReplicatedTable.find(tables, table);
         if (known.isPresent() && !new KeyTypes(statements, known.get()).isForeign(pk)) {
-            Set<Integer> written = readClocks(new ClockTables(known.get()), key, life);
+            Map<Integer, Cell> written = readClocks(new ClockTables(known.get()), key, life);
             readValues(known.get(), key, written, life);
         }
         life = withParked(table, pk, life);
-        return new Found(
-                life.cl,
-                life.creation,
-                life.writers,
-                life.values,
-                life.colVersion >= Stamp.MIN_TIME ? life.colVersion : 1);
+        return new Found(life.cl, life.creation, life.writers, life.cells);
     }
 
     /**
@@ -99,6 +90,9 @@ public final class RowLookup implements AutoCloseable {
         List<@Nullable Object> key = PackedKey.unpack(pk);
         Optional<ReplicatedTable> known = ReplicatedTable.find(tables, table);
         if (known.isEmpty() || known.get().key().size() != key.size()) {
+            return;
+        }
+        if (Actors.find(statements, creation.actor()) == null) {
             return;
         }
         ClockTables clock = new ClockTables(known.get());
@@ -123,19 +117,20 @@ public final class RowLookup implements AutoCloseable {
                 .executeUpdate();
     }
 
-    /** Returns the numbers of the columns that have a record. */
-    private Set<Integer> readClocks(ClockTables clock, List<@Nullable Object> key, Life life) throws SQLException {
-        Set<Integer> written = new HashSet<>();
+    /** Returns the records of the cells by their numbers, without values. */
+    private Map<Integer, Cell> readClocks(ClockTables clock, List<@Nullable Object> key, Life life)
+            throws SQLException {
+        Map<Integer, Cell> written = new HashMap<>();
         String where = " r WHERE " + clock.isKey("r.");
-        try (ResultSet row = query("SELECT " + ACTOR + ", version, cl, n, cv FROM " + clock.rows() + where, key)) {
+        try (ResultSet row = query("SELECT " + ACTOR + ", version, cl, n, cv, ts FROM " + clock.rows() + where, key)) {
             if (!row.next()) {
                 return written;
             }
             life.cl = row.getLong(3);
             int cells = row.getInt(4);
-            life.colVersion = row.getLong(5);
-            IntStream.range(0, cells).forEach(written::add);
             if (row.getBytes(1) != null) {
+                Cell first = new Cell(null, row.getLong(5), origin(row));
+                IntStream.range(0, cells).forEach(id -> written.put(id, first));
                 life.writers.add(origin(row));
                 // Local updates leave this stamp alone, but a merge may put that of an update in its place.
                 if (cells == 0 || life.cl > 1 || row.getLong(5) == 1) {
@@ -143,13 +138,12 @@ public final class RowLookup implements AutoCloseable {
                 }
             }
         }
-        try (ResultSet row = query("SELECT " + ACTOR + ", version, col, cv FROM " + clock.cells() + where, key)) {
+        try (ResultSet row = query("SELECT " + ACTOR + ", version, col, cv, ts FROM " + clock.cells() + where, key)) {
             while (row.next()) {
                 if (row.getInt(3) == ClockTables.SENTINEL) {
                     life.creation = origin(row);
                 } else {
-                    written.add(row.getInt(3));
-                    life.colVersion = Math.max(life.colVersion, row.getLong(4));
+                    written.put(row.getInt(3), new Cell(null, row.getLong(4), origin(row)));
                     life.writers.add(origin(row));
                 }
             }
@@ -157,7 +151,7 @@ public final class RowLookup implements AutoCloseable {
         return written;
     }
 
-    private void readValues(ReplicatedTable table, List<@Nullable Object> key, Set<Integer> written, Life life)
+    private void readValues(ReplicatedTable table, List<@Nullable Object> key, Map<Integer, Cell> written, Life life)
             throws SQLException {
         if (written.isEmpty() || table.columns().isEmpty()) {
             return;
@@ -170,8 +164,11 @@ public final class RowLookup implements AutoCloseable {
                 key)) {
             if (row.next()) {
                 for (int i = 0; i < table.columns().size(); i++) {
-                    if (written.contains(table.columnIds().get(i))) {
-                        life.values.put(table.columns().get(i), SqlValues.read(row, i + 1));
+                    Cell cell = written.get(table.columnIds().get(i));
+                    if (cell != null) {
+                        life.cells.put(
+                                table.columns().get(i),
+                                new Cell(SqlValues.read(row, i + 1), cell.colVersion(), cell.origin()));
                     }
                 }
             }
@@ -182,7 +179,7 @@ public final class RowLookup implements AutoCloseable {
         Life life = inTable;
         boolean recorded = inTable.creation != null || !inTable.writers.isEmpty(); // a hidden row is not
         try (ResultSet row = query(
-                "SELECT " + ACTOR + ", version, cl, cid, cv, val FROM " + DeferredChanges.TABLE
+                "SELECT " + ACTOR + ", version, cl, cid, cv, val, ts FROM " + DeferredChanges.TABLE
                         + " r WHERE tbl = ? AND pk = ? ORDER BY cl, cid",
                 Arrays.asList(table, pk))) {
             while (row.next()) {
@@ -197,8 +194,10 @@ public final class RowLookup implements AutoCloseable {
                     life.creation = origin(row);
                 } else {
                     life.writers.add(origin(row));
-                    life.values.put(row.getString(4), SqlValues.read(row, 6));
-                    life.colVersion = Math.max(life.colVersion, row.getLong(5));
+                    life.cells.merge(
+                            row.getString(4),
+                            new Cell(SqlValues.read(row, 6), row.getLong(5), origin(row)),
+                            (shown, parked) -> parked.colVersion() < shown.colVersion() ? shown : parked);
                     if ((life != inTable || !recorded) && life.creation == null && row.getLong(5) == 1) {
                         life.creation = origin(row);
                     }
@@ -209,7 +208,7 @@ public final class RowLookup implements AutoCloseable {
     }
 
     private static Origin origin(ResultSet row) throws SQLException {
-        return new Origin(ActorId.of(row.getBytes(1)), row.getLong(2));
+        return new Origin(ActorId.of(row.getBytes(1)), row.getLong(2), String.valueOf(row.getString("ts")));
     }
 
     private ResultSet query(String sql, List<@Nullable Object> parameters) throws SQLException {

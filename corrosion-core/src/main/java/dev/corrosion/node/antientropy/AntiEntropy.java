@@ -10,6 +10,7 @@ import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.node.snapshot.DatabaseSize;
+import dev.corrosion.node.snapshot.LeftOutFiles;
 import dev.corrosion.node.snapshot.SnapshotClient;
 import dev.corrosion.node.snapshot.SnapshotFiles;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
@@ -39,6 +40,7 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
     private final WriteGuard guard;
     private final ExecutorService snapshotThread;
     private final SnapshotFiles snapshots;
+    private final LeftOutFiles leftOut;
     private final SyncProgress progress;
     private final SyncServer server;
     private final SyncClient client;
@@ -62,6 +64,7 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
         this.guard = guard;
         this.snapshotThread = context.host().newExecutor("snapshot", 1, MAX_SNAPSHOT_TASKS);
         this.snapshots = new SnapshotFiles(context.database(), context.loop(), snapshotThread);
+        this.leftOut = new LeftOutFiles(context.database().file());
         HoldBackStatus holdBack = replication.applier().holdBack();
         this.progress = progress;
         this.server = new SyncServer(
@@ -75,7 +78,7 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
                 progress);
         this.tables = new TableExchange(context, members, guard, subscriptions, replication.priority());
         SnapshotRecovery recovery =
-                new SnapshotRecovery(context, tombstones, replication, subscriptions, server, tables);
+                new SnapshotRecovery(context, tombstones, replication, subscriptions, server, tables, leftOut);
         this.client = new SyncClient(
                 context,
                 replication.queue(),
@@ -159,6 +162,10 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
 
     public SyncServer server() {
         return server;
+    }
+
+    public LeftOutFiles leftOut() {
+        return leftOut;
     }
 
     public TableExchange tables() {

@@ -4,6 +4,7 @@ import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.node.snapshot.LeftOutFiles;
 import dev.corrosion.node.snapshot.LocalChangesTransfer;
 import dev.corrosion.node.snapshot.SnapshotInstall;
 import dev.corrosion.node.tombstones.TombstoneCollector;
@@ -24,6 +25,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
     private final Subscriptions subscriptions;
     private final SyncServer server;
     private final TableExchange tables;
+    private final LeftOutFiles leftOut;
 
     SnapshotRecovery(
             NodeContext context,
@@ -31,17 +33,19 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
             Replication replication,
             Subscriptions subscriptions,
             SyncServer server,
-            TableExchange tables) {
+            TableExchange tables,
+            LeftOutFiles leftOut) {
         this.context = context;
         this.tombstones = tombstones;
         this.replication = replication;
         this.subscriptions = subscriptions;
         this.server = server;
         this.tables = tables;
+        this.leftOut = leftOut;
     }
 
     CompletableFuture<LocalChangesTransfer.Result> install(Path snapshot) {
-        return SnapshotInstall.run(snapshot, context, tombstones, this);
+        return SnapshotInstall.run(snapshot, context, tombstones, leftOut, this);
     }
 
     @Override

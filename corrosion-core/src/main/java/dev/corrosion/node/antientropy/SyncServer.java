@@ -147,6 +147,7 @@ public final class SyncServer implements AutoCloseable {
         } else if (question instanceof SyncFetch fetch) {
             fetch(peer, fetch, responder);
         } else if (question instanceof SnapshotRequest request) {
+            snapshots.require(tombstones.snapshotBasis());
             admit(
                     peer.actorId(),
                     () -> new SnapshotSource(

@@ -31,6 +31,7 @@ import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +68,10 @@ public final class LocalWriter {
     private final GeneratedIds ids = new GeneratedIds();
     private final Runnable beforeWrite;
     private volatile @Nullable String refusal;
+
+    /** All reasons to refuse writes. Guarded by itself. */
+    private final Set<String> refusals = new LinkedHashSet<>();
+
     private volatile CompletableFuture<?> lastWithPriority = CompletableFuture.completedFuture(true);
 
     /**
@@ -87,9 +92,20 @@ public final class LocalWriter {
 
     private record Committed(WriteResult result, @Nullable VersionPart part, Set<String> tables) {}
 
-    /** Rejects all further writes with this reason. */
+    /** Rejects further writes with this reason. */
     public void refuse(String reason) {
-        refusal = reason;
+        synchronized (refusals) {
+            refusals.add(reason);
+            refusal = reason;
+        }
+    }
+
+    /** Accepts writes again, unless there is another reason to refuse them. Any thread. */
+    public void stopRefusing(String reason) {
+        synchronized (refusals) {
+            refusals.remove(reason);
+            refusal = refusals.stream().findFirst().orElse(null);
+        }
     }
 
     /** Statements of a transaction; returns the result of each. */

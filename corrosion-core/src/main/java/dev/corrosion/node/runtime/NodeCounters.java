@@ -51,8 +51,9 @@ public final class NodeCounters {
     public final LongAdder rowsExpired = counter("corrosion.rows.expired", "Expired rows that this node deleted");
     public final LongAdder snapshotsInstalled =
             counter("corrosion.snapshots.installed", "Snapshots of other members installed");
-    public final LongAdder rowsLeftOut =
-            counter("corrosion.snapshots.rows.left.out", "Local rows that did not fit an installed snapshot");
+    public final LongAdder rowsLeftOut = counter(
+            "corrosion.snapshots.rows.left.out",
+            "Rows that were left out of an installed snapshot and saved in a file");
 
     public final LongAdder backups = counter("corrosion.backups", "Backups written");
     public final LongAdder backupsFailed = counter("corrosion.backups.failed", "Backups that failed");

@@ -1,146 +1,159 @@
 package dev.corrosion.node.snapshot;
 
+import static dev.corrosion.node.snapshot.RowTransferRule.UNCHANGED;
+
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.MergeException;
-import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.replica.ChangeReader;
 import dev.corrosion.crdt.replica.RowLookup;
+import dev.corrosion.crdt.replica.RowLookup.Found;
+import dev.corrosion.crdt.replica.RowLookup.Origin;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.ledger.VersionRange;
-import java.sql.Connection;
+import dev.corrosion.sql.PlainSql;
+import dev.corrosion.store.PreparedStatements;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HexFormat;
-import java.util.LinkedHashSet;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers the local versions that a peer's snapshot lacks into that snapshot.
+ * Transfers the versions that a peer's snapshot lacks into that snapshot, whoever has written them. Inside a transaction
+ * of the snapshot.
  *
- * <p>A node that has missed no deletion transfers every version unchanged. A node that may have missed some transfers
- * its own versions only, and of these what cannot undo a deletion: changes of rows that the snapshot knows, or that
- * lie above its floors, are merged by their causal lengths;
- * other rows created in these versions are recorded again, above the floors, in one
- * transaction of this node. Changes of older rows that the snapshot does not contain are dropped, because the rows were
- * deleted.
+ * <p>A node that has missed no deletion transfers them unchanged. Otherwise {@link RowTransferRule} decides about each row,
+ * and the rows that it raises are recorded anew in one version of this node. Rows that are lost go to a {@link LeftOutFile}.
  */
-public final class LocalChangesTransfer {
+public final class LocalChangesTransfer implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(LocalChangesTransfer.class);
 
     private static final int PAGE_BYTES = 1 << 20;
 
-    private final Connection live;
-    private final List<ReplicatedTable> tables;
-    private final ActorId self;
+    /** Rows that need more than a merge. They are listed in the snapshot, since they may not fit into memory. */
+    private static final String ROWS = "__corrosion_transfer";
+
+    private static final String SELECT = "SELECT tbl, pk, cl, decision, at_risk FROM " + ROWS;
+
     private final SnapshotDatabase copy;
+    private final TransferSide here;
+    private final TransferSide there;
+    private final RowTransferRule rule;
+    private final LeftOutFile leftOut;
+    private final RowLookup mine;
+    private final RowLookup theirs;
+    private final PreparedStatements statements;
 
-    /** Rows with own changes that the snapshot does not know, and whose tombstones it may have collected. */
-    private final Set<Row> unknown = new LinkedHashSet<>();
-
-    /** Rows without a sentinel whose own updates were merged into the snapshot. */
-    private final Set<Row> updated = new LinkedHashSet<>();
-
-    private long leftOut;
-
-    private record Row(String table, PackedPk pk) {}
-
-    /** Packed primary key with equality. */
-    private record PackedPk(String hex) {
-        static PackedPk of(byte[] pk) {
-            return new PackedPk(HexFormat.of().formatHex(pk));
-        }
-
-        byte[] bytes() {
-            return HexFormat.of().parseHex(hex);
-        }
-    }
+    /**
+     * @param cl causal length on this node
+     * @param decision see {@link RowTransferRule#decide}
+     * @param atRisk whether the row is saved if it loses a value
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Row(String table, byte[] pk, long cl, long decision, boolean atRisk) {}
 
     /**
      * Result of a transfer.
      *
-     * @param leftOut rows and changes that did not fit and were dropped
+     * @param leftOut rows that were saved in a file instead
      * @param recorded version in which rows were recorded again; 0 if there are none
      */
     public record Result(long leftOut, long recorded) {}
 
-    /** @param live connection that reads this node's database */
-    LocalChangesTransfer(Connection live, List<ReplicatedTable> tables, ActorId self, SnapshotDatabase copy) {
-        this.live = live;
-        this.tables = tables;
-        this.self = self;
+    LocalChangesTransfer(
+            SnapshotDatabase copy, TransferSide here, TransferSide there, RowTransferRule rule, LeftOutFile leftOut) {
         this.copy = copy;
+        this.here = here;
+        this.there = there;
+        this.rule = rule;
+        this.leftOut = leftOut;
+        this.mine = new RowLookup(here.connection(), here.tables());
+        this.theirs = new RowLookup(there.connection(), there.tables());
+        this.statements = new PreparedStatements(there.connection());
     }
 
-    /** Transfers everything that the snapshot lacks, inside a transaction of the snapshot. */
-    void all(Connection connection, Map<ActorId, ActorVersions> here) throws SQLException {
+    /**
+     * @param behind whether this node may have missed deletions of the snapshot's cluster
+     * @param ahead whether the snapshot may have missed deletions of this node's cluster
+     */
+    Result run(boolean behind, boolean ahead, Instant now) throws SQLException {
+        PlainSql.execute(
+                there.connection(),
+                "CREATE TABLE " + ROWS + " (tbl, pk, cl, decision, at_risk, PRIMARY KEY (tbl, pk)) WITHOUT ROWID");
+        if (ahead && rule.mayHaveDeletedRowsOfSnapshot()) {
+            findRowsDeletedHere();
+        }
+        transferVersions(behind);
+        long recorded = finishRows(now);
+        PlainSql.execute(there.connection(), "DROP TABLE " + ROWS);
+        return new Result(leftOut.rows(), recorded);
+    }
+
+    /** Their tombstones are gone, so they are deleted again. */
+    private void findRowsDeletedHere() throws SQLException {
+        try (ChangeReader reader = ChangeReader.of(there.connection(), there.tables())) {
+            for (Map.Entry<ActorId, ActorVersions> actor : there.holds().entrySet()) {
+                eachVersion(reader, actor.getKey(), actor.getValue().applied(), changes -> {
+                    for (List<Change> row : byRow(changes)) {
+                        checkDeletedHere(row.get(0));
+                    }
+                    return true;
+                });
+            }
+        }
+    }
+
+    private void checkDeletedHere(Change change) throws SQLException {
+        if (change.cl() > here.floor(change.table()) || listed(change) != null) {
+            return;
+        }
+        Found own = mine.find(change.table(), change.pk());
+        Found other = theirs.find(change.table(), change.pk());
+        if (rule.isDeletedHere(change.table(), own, other)) {
+            list(new Row(change.table(), change.pk(), own.cl(), other.cl() + 1, false));
+            if (!other.writers().stream().allMatch(here::holds)) {
+                leftOut.add(change.table(), change.pk(), other);
+            }
+        }
+    }
+
+    private void transferVersions(boolean behind) throws SQLException {
         Ledger.Update update = copy.ledger().update();
-        for (Map.Entry<ActorId, ActorVersions> mine : here.entrySet()) {
-            ActorId actor = mine.getKey();
-            boolean own = actor.equals(self);
-            RangeSet lacking = mine.getValue().missingAt(own ? copy.own() : update.of(actor));
-            for (VersionRange range : lacking.ranges()) {
-                RangeSet brought = eachVersion(actor, range, changes -> merge(connection, changes));
-                if (!own) {
+        try (ChangeReader reader = ChangeReader.of(here.connection(), here.tables())) {
+            for (Map.Entry<ActorId, ActorVersions> held : here.holds().entrySet()) {
+                ActorId actor = held.getKey();
+                if (behind && isForgotten(reader, actor)) {
+                    continue;
+                }
+                RangeSet brought = eachVersion(
+                        reader,
+                        actor,
+                        held.getValue().missingAt(there.of(actor)),
+                        changes -> merge(behind ? admissible(changes) : listUpdated(changes)));
+                if (!actor.equals(copy.replica().own().id())) {
                     brought.ranges().forEach(done -> update.applied(actor, done.first(), done.last()));
                 }
             }
         }
-        keepCreations(connection);
-        update.store(connection);
+        update.store(there.connection());
         update.publish();
     }
 
-    /**
-     * Transfers own versions of a node that has missed deletions, inside a transaction of the snapshot.
-     *
-     * @param stranger whether this node and the peer's cluster have never exchanged anything, so that all its rows are new
-     */
-    Result ownOnly(Connection connection, long ownHead, boolean stranger, Instant now) throws SQLException {
-        RangeSet unsent = new ActorVersions(ownHead, RangeSet.EMPTY).missingAt(copy.own());
-        try (RowLookup there = new RowLookup(connection, copy.replica().tables())) {
-            for (VersionRange range : unsent.ranges()) {
-                eachVersion(self, range, changes -> merge(connection, admissible(changes, there)));
-            }
-        }
-        keepCreations(connection);
-        long version = ownHead + 1;
-        long seq = 0;
-        try (RowLookup here = new RowLookup(live, tables)) {
-            for (Row row : unknown) {
-                RowLookup.Found found = here.find(row.table(), row.pk().bytes());
-                if (!found.lives()) {
-                    continue; // deleted on both sides
-                }
-                if (stranger || isNew(found)) {
-                    if (seq == 0) {
-                        copy.replica().own().advanceTo(connection, version);
-                    }
-                    List<Change> changes = insertion(row, found, version, seq, now);
-                    merge(connection, changes);
-                    seq += changes.size();
-                } else {
-                    leaveOut(row);
-                }
-            }
-        }
-        return new Result(leftOut, seq == 0 ? 0 : version);
-    }
-
-    /** Returns the number of rows and changes dropped so far. */
-    long leftOut() {
-        return leftOut;
+    /** Actors of which nothing is left must not return to the ledgers of a cluster that has forgotten them (G4). */
+    private boolean isForgotten(ChangeReader reader, ActorId actor) throws SQLException {
+        return there.horizon().mayHaveForgottenActors()
+                && !there.holds().containsKey(actor)
+                && !here.horizon().versions().containsKey(actor)
+                && reader.nextSurviving(actor, 1, here.of(actor).head()) == 0;
     }
 
     private interface Versions {
@@ -148,10 +161,11 @@ public final class LocalChangesTransfer {
         boolean accept(List<Change> changes) throws SQLException;
     }
 
-    /** Returns the range without the versions that do not fit or are incomplete here. */
-    private RangeSet eachVersion(ActorId actor, VersionRange range, Versions versions) throws SQLException {
-        RangeSet brought = RangeSet.EMPTY.plus(range.first(), range.last());
-        try (ChangeReader reader = ChangeReader.of(live, tables)) {
+    /** Returns the versions without those that do not fit or are incomplete. */
+    private static RangeSet eachVersion(ChangeReader reader, ActorId actor, RangeSet all, Versions versions)
+            throws SQLException {
+        RangeSet brought = all;
+        for (VersionRange range : all.ranges()) {
             long version = reader.nextSurviving(actor, range.first(), range.last());
             while (version != 0) {
                 long seq = 0;
@@ -172,105 +186,133 @@ public final class LocalChangesTransfer {
         return brought;
     }
 
-    private boolean merge(Connection connection, List<Change> changes) throws SQLException {
-        if (changes.isEmpty()) {
-            return true;
+    /** Returns the runs of changes that belong to one row. */
+    private static List<List<Change>> byRow(List<Change> changes) {
+        List<List<Change>> rows = new ArrayList<>();
+        for (int from = 0, to = 0; from < changes.size(); from = to) {
+            Change first = changes.get(from);
+            while (to < changes.size()
+                    && changes.get(to).table().equals(first.table())
+                    && Arrays.equals(changes.get(to).pk(), first.pk())) {
+                to++;
+            }
+            rows.add(changes.subList(from, to));
         }
-        changes.stream()
-                .filter(change -> change.site().equals(self) && change.cl() == 1 && change.colVersion() > 1)
-                .forEach(change -> updated.add(new Row(change.table(), PackedPk.of(change.pk()))));
-        try {
-            copy.replica().merges().mergeVersions(connection, live, changes);
-            return true;
-        } catch (MergeException e) {
-            leftOut += changes.size();
-            log.warn("Dropped a version that does not fit the snapshot of a peer: {}", e.toString());
-            return false;
-        }
+        return rows;
     }
 
-    /** Returns the changes that cannot undo a deletion, and notes the rows of the others. */
-    private List<Change> admissible(List<Change> changes, RowLookup there) throws SQLException {
-        Map<Row, Boolean> known = new HashMap<>();
+    /** Returns the changes that are merged as they are. A row is decided before the first of them reaches the snapshot. */
+    private List<Change> admissible(List<Change> changes) throws SQLException {
         List<Change> admissible = new ArrayList<>();
-        for (Change change : changes) {
-            Row row = new Row(change.table(), PackedPk.of(change.pk()));
-            if (!known.containsKey(row)) {
-                known.put(
-                        row,
-                        change.cl() > floor(row)
-                                || there.find(change.table(), change.pk()).cl() > 0);
-            }
-            if (known.getOrDefault(row, false)) {
-                admissible.add(change);
-            } else {
-                unknown.add(row);
+        for (List<Change> run : byRow(changes)) {
+            Row known = listed(run.get(0));
+            Row row = known == null ? decide(run.get(0).table(), run.get(0).pk()) : known;
+            if (row.decision() == UNCHANGED) {
+                run.stream().filter(change -> change.cl() == row.cl()).forEach(admissible::add);
             }
         }
         return admissible;
     }
 
-    /** Keeps new rows recognizable, since another snapshot may follow before any peer has them. */
-    private void keepCreations(Connection connection) throws SQLException {
-        try (RowLookup here = new RowLookup(live, tables);
-                RowLookup there = new RowLookup(connection, copy.replica().tables())) {
-            for (Row row : updated) {
-                RowLookup.Found found = here.find(row.table(), row.pk().bytes());
-                if (isNew(found)) {
-                    there.restoreCreation(row.table(), row.pk().bytes(), Objects.requireNonNull(found.creation()));
-                }
+    private Row decide(String table, byte[] pk) throws SQLException {
+        Found own = mine.find(table, pk);
+        Found other = theirs.find(table, pk);
+        Row row = new Row(table, pk, own.cl(), rule.decide(table, own, other), true);
+        if (row.decision() == UNCHANGED && rule.overwritesUnseen(own, other)) {
+            leftOut.add(table, pk, other);
+        }
+        list(row);
+        return row;
+    }
+
+    /** Lists the rows without a sentinel whose updates may take the place of their insert, and returns all changes. */
+    private List<Change> listUpdated(List<Change> changes) throws SQLException {
+        for (Change change : changes) {
+            if (change.cl() == 1 && change.colVersion() > 1) {
+                list(new Row(change.table(), change.pk(), 1, UNCHANGED, false));
             }
         }
-    }
-
-    private long floor(Row row) {
-        return copy.horizon().floors().getOrDefault(row.table(), 0L);
-    }
-
-    /** Returns whether this node has created the row, and the peer has never seen it and so cannot have deleted it. */
-    private boolean isNew(RowLookup.Found row) {
-        RowLookup.Origin creation = row.creation();
-        return creation != null
-                && creation.actor().equals(self)
-                && !isInCopy(creation)
-                && row.writers().stream().noneMatch(this::isInCopy);
-    }
-
-    private boolean isInCopy(RowLookup.Origin origin) {
-        return (origin.actor().equals(self) ? copy.own() : copy.ledger().of(origin.actor())).contains(origin.version());
-    }
-
-    /**
-     * Returns the changes that insert a row above the floor (G2). Unlike an INSERT, they include parked columns and fire no
-     * trigger of the application, whose writes are transferred themselves.
-     */
-    private List<Change> insertion(Row row, RowLookup.Found found, long version, long firstSeq, Instant now) {
-        long cl = (floor(row) + 1) | 1;
-        byte[] pk = row.pk().bytes();
-        String ts = Long.toString(now.toEpochMilli());
-        List<Change> changes = new ArrayList<>();
-        changes.add(new Change(row.table(), pk, Change.SENTINEL, null, cl, version, self, cl, firstSeq, ts));
-        found.values()
-                .forEach((column, value) -> changes.add(new Change(
-                        row.table(),
-                        pk,
-                        column,
-                        value,
-                        found.firstColVersion(),
-                        version,
-                        self,
-                        cl,
-                        firstSeq + changes.size(),
-                        ts)));
         return changes;
     }
 
-    private void leaveOut(Row row) {
-        leftOut++;
-        log.warn(
-                "Dropped a row of table {} that was changed here while this node was away: it was deleted"
-                        + " meanwhile, or nobody can tell (key {})",
+    private boolean merge(List<Change> changes) throws SQLException {
+        if (changes.isEmpty()) {
+            return true;
+        }
+        try {
+            copy.replica().merges().mergeVersions(there.connection(), here.connection(), changes);
+            return true;
+        } catch (MergeException e) {
+            log.warn("A version does not fit the snapshot of a peer, so its rows are left out: {}", e.toString());
+            for (Change change : changes) {
+                list(new Row(change.table(), change.pk(), change.cl(), UNCHANGED, true));
+            }
+            return false;
+        }
+    }
+
+    /** Records rows anew, and saves those that are lost. Returns the new version; 0 if there is none. */
+    private long finishRows(Instant now) throws SQLException {
+        long version = copy.replica().own().version() + 1;
+        long seq = 0;
+        for (Row row = next("", new byte[0]); row != null; row = next(row.table(), row.pk())) {
+            Found own = mine.find(row.table(), row.pk());
+            if (row.decision() > 0) {
+                Found other = theirs.find(row.table(), row.pk());
+                List<Change> changes =
+                        rule.record(row.table(), row.pk(), row.decision(), own, other, version, seq, now);
+                if (seq == 0 && !changes.isEmpty()) {
+                    copy.replica().own().advanceTo(there.connection(), version);
+                }
+                merge(changes);
+                seq += changes.size();
+            }
+            Origin creation = own.creation();
+            if (row.decision() == UNCHANGED && own.cl() == 1 && creation != null && rule.isNewToSnapshot(own)) {
+                // It stays recognizable as new, since another snapshot may follow before any peer has it.
+                theirs.restoreCreation(row.table(), row.pk(), creation);
+            }
+            if (row.atRisk() && rule.isLost(own, theirs.find(row.table(), row.pk()))) {
+                leftOut.add(row.table(), row.pk(), own);
+            }
+        }
+        return seq == 0 ? 0 : version;
+    }
+
+    /** The first decision about a row stays. */
+    private void list(Row row) throws SQLException {
+        statements.update(
+                "INSERT INTO " + ROWS + " VALUES (?, ?, ?, ?, ?)"
+                        + " ON CONFLICT DO UPDATE SET at_risk = at_risk OR excluded.at_risk",
                 row.table(),
-                row.pk().hex());
+                row.pk(),
+                row.cl(),
+                row.decision(),
+                row.atRisk() ? 1L : 0L);
+    }
+
+    private @Nullable Row listed(Change change) throws SQLException {
+        return first(" WHERE tbl = ? AND pk = ?", change.table(), change.pk());
+    }
+
+    private @Nullable Row next(String table, byte[] pk) throws SQLException {
+        return first(" WHERE (tbl, pk) > (?, ?) ORDER BY tbl, pk LIMIT 1", table, pk);
+    }
+
+    private @Nullable Row first(String where, String table, byte[] pk) throws SQLException {
+        List<Row> rows = statements.list(
+                SELECT + where,
+                row -> new Row(row.getString(1), row.getBytes(2), row.getLong(3), row.getLong(4), row.getBoolean(5)),
+                table,
+                pk);
+        return rows.isEmpty() ? null : rows.get(0);
+    }
+
+    @Override
+    public void close() throws SQLException {
+        try (mine;
+                theirs) {
+            statements.close();
+        }
     }
 }

@@ -141,6 +141,13 @@ final class SnapshotDatabase implements AutoCloseable {
         return PlainSql.texts(connection, UNREPLICATED);
     }
 
+    /** Copies the entry that says which named database a file belongs to. Earlier versions do not write it. */
+    static void copyDatabaseName(Connection from, Connection to) throws SQLException {
+        for (String name : PlainSql.texts(from, "SELECT value FROM __corrosion_meta WHERE name = 'database'")) {
+            PlainSql.update(to, "INSERT OR REPLACE INTO __corrosion_meta VALUES ('database', ?)", name);
+        }
+    }
+
     Replica replica() {
         return replica;
     }

@@ -49,11 +49,14 @@ public final class SnapshotFiles implements AutoCloseable {
         final String sha256;
         final long bytes;
         private final boolean keptTables;
+        private final Object basis;
         private final long madeAt;
         private long usedAt;
         private int users;
+        private boolean taken;
 
-        private Copy(Path file, String sha256, long bytes, boolean keptTables, long now) {
+        private Copy(Path file, String sha256, long bytes, boolean keptTables, Object basis, long now) {
+            this.basis = basis;
             this.keptTables = keptTables;
             this.file = file;
             this.sha256 = sha256;
@@ -68,6 +71,7 @@ public final class SnapshotFiles implements AutoCloseable {
     private final Executor executor;
     private boolean making;
     private long made;
+    private @Nullable Object basis = "";
     private @Nullable Long failedAt;
     private @Nullable Copy current;
     private @Nullable Copy former;
@@ -114,9 +118,9 @@ public final class SnapshotFiles implements AutoCloseable {
      */
     synchronized @Nullable Copy take(String sha256, boolean keptTables) {
         for (Copy copy : new Copy[] {current, former}) {
-            boolean fits = copy != null
-                    && (copy.sha256.equals(sha256) || (copy == current && loop.now() - copy.madeAt < FRESH.toNanos()));
+            boolean fits = copy != null && (copy.sha256.equals(sha256) || (copy == current && isFresh(copy)));
             if (copy != null && fits && (keptTables || !copy.keptTables)) {
+                copy.taken = true;
                 copy.users++;
                 return copy;
             }
@@ -124,15 +128,30 @@ public final class SnapshotFiles implements AutoCloseable {
         if (failedAt != null && loop.now() - failedAt < FAILING.toNanos()) {
             throw new CorrosionException("this node has just failed to create a snapshot");
         }
-        if (!making) {
+        Object now = basis;
+        if (!making && now != null) {
             making = true;
             try {
-                executor.execute(() -> make(keptTables));
+                executor.execute(() -> make(keptTables, now));
             } catch (RejectedExecutionException e) {
                 making = false; // the peer asks again
             }
         }
         return null;
+    }
+
+    /** A snapshot is good for its first transfer in any case, or a slow one might never be used. */
+    private boolean isFresh(Copy copy) {
+        return loop.now() - copy.madeAt < FRESH.toNanos() && (!copy.taken || copy.basis.equals(basis));
+    }
+
+    /**
+     * Sets what a snapshot must have been made under to be shared with further peers.
+     *
+     * @param now any value that can be compared; null to let peers wait
+     */
+    public synchronized void require(@Nullable Object now) {
+        basis = now;
     }
 
     synchronized void release(Copy copy) {
@@ -158,7 +177,7 @@ public final class SnapshotFiles implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-    private void make(boolean keptTables) {
+    private void make(boolean keptTables, Object madeUnder) {
         Path file = database.file().resolveSibling(database.file().getFileName() + SUFFIX + ++made);
         try {
             database.copy(file, CopyProgress.NONE);
@@ -167,7 +186,7 @@ public final class SnapshotFiles implements AutoCloseable {
             }
             // Everything in the snapshot must be on this disk before another node has it.
             database.durable()
-                    .thenRunAsync(() -> publish(file, keptTables), executor)
+                    .thenRunAsync(() -> publish(file, keptTables, madeUnder), executor)
                     .whenComplete((done, failure) -> {
                         if (failure != null) {
                             notMade(file, failure);
@@ -178,9 +197,9 @@ public final class SnapshotFiles implements AutoCloseable {
         }
     }
 
-    private void publish(Path file, boolean keptTables) {
+    private void publish(Path file, boolean keptTables, Object madeUnder) {
         try {
-            Copy copy = new Copy(file, hash(file), Files.size(file), keptTables, loop.now());
+            Copy copy = new Copy(file, hash(file), Files.size(file), keptTables, madeUnder, loop.now());
             log.info("Snapshot for peers created: {} bytes", copy.bytes);
             publish(copy);
         } catch (IOException e) {

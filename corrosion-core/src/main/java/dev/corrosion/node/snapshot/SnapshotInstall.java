@@ -20,11 +20,11 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the content of the database with a snapshot, on the writer thread, after transferring the local versions
- * written up to that moment.
+ * Replaces the content of the database with a snapshot, on the writer thread, after transferring the versions that
+ * it lacks and saving the rows that must be left out.
  */
 public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Result> {
 
@@ -55,6 +55,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
     private final Replica replica;
     private final Ledger ledger;
     private final TombstoneCollector tombstones;
+    private final LeftOutFiles leftOut;
     private final Clock clock;
     private final Listener listener;
     private @Nullable Connection live;
@@ -62,7 +63,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
     /** Installs the snapshot in this file, and closes it in any case. */
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes close the snapshot
     public static CompletableFuture<LocalChangesTransfer.Result> run(
-            Path file, NodeContext context, TombstoneCollector tombstones, Listener listener) {
+            Path file, NodeContext context, TombstoneCollector tombstones, LeftOutFiles leftOut, Listener listener) {
         List<SchemaSource> schema = Objects.requireNonNull(context.schema().get());
         SnapshotDatabase copy;
         try {
@@ -71,7 +72,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
             return CompletableFuture.failedFuture(e);
         }
         CompletableFuture<LocalChangesTransfer.Result> installed = context.database()
-                .writeInternal(new SnapshotInstall(copy, file, schema, context, tombstones, listener));
+                .writeInternal(new SnapshotInstall(copy, file, schema, context, tombstones, leftOut, listener));
         installed.whenComplete((done, failure) -> copy.close());
         return installed;
     }
@@ -82,6 +83,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
             List<SchemaSource> schema,
             NodeContext context,
             TombstoneCollector tombstones,
+            LeftOutFiles leftOut,
             Listener listener) {
         this.copy = copy;
         this.file = file;
@@ -90,6 +92,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         this.replica = context.replica();
         this.ledger = context.ledger();
         this.tombstones = tombstones;
+        this.leftOut = leftOut;
         this.clock = context.clock();
         this.listener = listener;
     }
@@ -109,8 +112,13 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
             throw new CorrosionException("the database has tables that are not replicated, and a snapshot of another"
                     + " one would delete them: " + SnapshotDatabase.unreplicated(connection));
         }
-        LocalChangesTransfer.Result result = copy.transaction(offline -> bring(connection, offline));
-        DatabaseBackup.matchPageSize(copy.connection(), connection);
+        copy.transaction(offline -> adopt(connection, offline));
+        LocalChangesTransfer.Result result;
+        try (LeftOutFile rows = leftOut.begin(copy.connection(), copy.replica().tables())) {
+            result = copy.transaction(offline -> bring(connection, offline, rows));
+            DatabaseBackup.matchPageSize(copy.connection(), connection);
+            leftOut.keep(rows);
+        }
         copy.close();
         replica.own().reserve(Math.max(result.recorded(), replica.own().version()));
         listener.contentChanges();
@@ -123,48 +131,48 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         return result;
     }
 
-    private LocalChangesTransfer.Result bring(Connection connection, Connection offline) throws SQLException {
-        Map<ActorId, ActorVersions> here = context.committedVersions();
-        // What a cluster of one has collected concerns only those who have had its rows.
-        boolean stranger =
-                copy.own().applied().isEmpty() && Set.of(context.self()).containsAll(writers(here));
-        Horizon horizon = stranger ? Horizon.NONE : tombstones.horizon();
-        boolean missedNothing =
-                copy.horizon().equals(horizon) || copy.horizon().isPassedBy(here, horizon) || isOfStranger(here);
-        if (!missedNothing && !horizon.isPassedBy(copy.ledger().snapshot(), copy.horizon())) {
-            throw new CorrosionException(
-                    "this node and the peer were separated for too long; an operator must decide which of them is to stay");
-        }
+    /** Gives the snapshot what belongs to this node, and the tables that it keeps. */
+    private boolean adopt(Connection connection, Connection offline) throws SQLException {
         Replica prepared = copy.replica();
         prepared.own().advanceTo(offline, replica.own().version());
         new KeptTables(offline, prepared.schema(), context.options().application())
                 .learn(ClusterTables.read(connection).all());
-        LocalChangesTransfer carryOver = new LocalChangesTransfer(
-                connection, replica.tables(), replica.own().id(), copy);
-        LocalChangesTransfer.Result result;
-        if (missedNothing) {
-            carryOver.all(offline, here);
-            result = new LocalChangesTransfer.Result(carryOver.leftOut(), 0);
-        } else {
-            result = carryOver.ownOnly(offline, replica.own().version(), stranger, clock.instant());
-        }
-        Tombstones there = prepared.tombstones(offline);
-        there.extend(horizon);
-        keepEpoch(there);
         MemberStore.createTable(offline);
         MemberStore.copy(connection, offline);
-        return result;
+        SnapshotDatabase.copyDatabaseName(connection, offline);
+        return true;
     }
 
-    /** Returns whether the copy has one writer only, of which the cluster of this node has nothing. */
-    private boolean isOfStranger(Map<ActorId, ActorVersions> here) {
-        Set<ActorId> theirs = writers(copy.ledger().snapshot());
-        Set<ActorId> ours = writers(here);
-        return theirs.size() == 1
-                && copy.own().applied().isEmpty()
-                && copy.horizon().generation() == 0
-                && Collections.disjoint(theirs, ours)
-                && !Set.of(context.self()).containsAll(ours);
+    private LocalChangesTransfer.Result bring(Connection connection, Connection offline, LeftOutFile rows)
+            throws SQLException {
+        Map<ActorId, ActorVersions> inCopy = new TreeMap<>(copy.ledger().snapshot());
+        inCopy.put(context.self(), copy.own());
+        TransferSide there = new TransferSide(offline, copy.replica().tables(), inCopy, copy.horizon());
+        TransferSide here = new TransferSide(
+                connection, replica.tables(), new TreeMap<>(context.committedVersions()), tombstones.horizon());
+        boolean onlyWriter = Set.of(context.self()).containsAll(writers(here.holds()));
+        // What a cluster of one has collected concerns only those who have had its rows.
+        Horizon horizon = onlyWriter && copy.own().applied().isEmpty() ? Horizon.NONE : here.horizon();
+        boolean behind = !there.horizon().isPassedBy(here.holds(), horizon);
+        boolean ahead = !horizon.isPassedBy(there.holds(), there.horizon());
+        if (ahead && !behind) {
+            throw new CorrosionException("the snapshot may contain rows that this node knows to be deleted");
+        }
+        if ((behind && there.isTooIncompleteFor(here)) || (ahead && !horizon.isHeldBy(here.holds()))) {
+            throw new CorrosionException("one of the two nodes has not yet received the data of its cluster."
+                    + " If no member has that data any more, start that node with an empty data directory");
+        }
+        boolean shared = !onlyWriter || replica.tombstones(connection).hasServed();
+        RowTransferRule rule = new RowTransferRule(
+                context.self(), here, there, context.options().tombstoneRetention(), shared);
+        LocalChangesTransfer.Result result;
+        try (LocalChangesTransfer transfer = new LocalChangesTransfer(copy, here, there, rule, rows)) {
+            result = transfer.run(behind, ahead, clock.instant());
+        }
+        Tombstones collected = copy.replica().tombstones(offline);
+        collected.extend(horizon);
+        keepEpoch(collected);
+        return result;
     }
 
     private static Set<ActorId> writers(Map<ActorId, ActorVersions> holds) {

@@ -21,7 +21,7 @@ final class HorizonMismatches {
     /**
      * Mismatch with one peer.
      *
-     * @param parted whether neither side can continue without an operator
+     * @param parted whether each side may have missed deletions of the other
      */
     private record Lack(long since, long lastSeen, boolean parted) {}
 
@@ -47,6 +47,12 @@ final class HorizonMismatches {
         return isLasting(lack);
     }
 
+    /** Returns whether the mismatch with a peer has lasted three times as long as it must. */
+    synchronized boolean isOverdue(ActorId peer) {
+        Lack lack = lacks.get(peer);
+        return lack != null && lack.lastSeen() - lack.since() >= 3 * graceNanos;
+    }
+
     /** Removes the mismatch with a peer. */
     synchronized void forget(ActorId peer) {
         lacks.remove(peer);
@@ -56,7 +62,7 @@ final class HorizonMismatches {
         lacks.clear();
     }
 
-    /** Returns a peer with a lasting mismatch that needs an operator. */
+    /** Returns a peer that has lastingly parted from this node. */
     synchronized Optional<ActorId> parted() {
         return lacks.entrySet().stream()
                 .filter(entry -> entry.getValue().parted() && isLasting(entry.getValue()))

@@ -22,13 +22,17 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,15 +57,24 @@ public final class TombstoneCollector {
     /** Number of actors up to which none is forgotten: few clusters ever have more. */
     private static final int MAX_ACTORS = 1000;
 
+    /** Longest pause after a snapshot that has failed, in grace times. */
+    private static final int MAX_RETRY_PAUSE = 10;
+
+    /** How long peers wait for the snapshot of a node that lacks versions below its horizon, in grace times. */
+    private static final int MAX_INCOMPLETE = 5;
+
     private static final String BEHIND =
             "this node was away for longer than the cluster keeps tombstones, so it may contain rows that were deleted"
-                    + " meanwhile. It exchanges no changes with other nodes, and writes"
-                    + " are refused. Start it with an empty data directory; it will fetch everything from the cluster";
+                    + " meanwhile. It exchanges no changes with other nodes and refuses writes until it can install a"
+                    + " snapshot, which it keeps trying; the log says why that fails. If you cannot remove the cause,"
+                    + " run 'corrosion backup' on this node, since it may have rows that no other has."
+                    + " Start it with an empty data directory, and bring them back with 'corrosion restore --table'";
 
     private static final String PARTED =
             "this node and member %s were separated for longer than tombstones are kept, and each may contain rows that"
-                    + " were deleted on the other. They exchange no changes. Decide which part of the cluster is to"
-                    + " stay, and start the nodes of the other part with empty data directories";
+                    + " were deleted on the other. They exchange no changes until one has merged a snapshot of the"
+                    + " other, which they keep trying; if that fails, their logs say why. Do not empty the data"
+                    + " directories of either part without a backup of it";
 
     /** Carries out decisions that concern other components. */
     public interface Listener {
@@ -78,6 +91,9 @@ public final class TombstoneCollector {
         /** The database could not be replaced: writes must be refused from now on, with this reason. */
         void stuck(String reason);
 
+        /** The database has been replaced after all, so this reason to refuse writes is gone. */
+        void recovered(String reason);
+
         /** Local rows were recorded again, as this version, which is committed and must now be published. */
         void recorded(long version);
     }
@@ -90,15 +106,24 @@ public final class TombstoneCollector {
     private final EventLoop loop;
     private final Clock clock;
     private final Duration retention;
+    private final Duration grace;
     private final MemberView members;
     private @Nullable Listener listener;
     private final TombstoneRule rule;
     private final RateLimitedLog partings;
     private final HorizonMismatches lacks;
+    private final AtomicLong returns = new AtomicLong();
+
+    /** Members that need a snapshot of this side. */
+    private final Set<ActorId> returning = ConcurrentHashMap.newKeySet();
+
     private final AtomicBoolean collecting = new AtomicBoolean();
     private final AtomicBoolean catchingUp = new AtomicBoolean();
     private final AtomicBoolean servedStored = new AtomicBoolean();
     private final AtomicInteger earlyCopies = new AtomicInteger();
+    private final AtomicInteger failedCopies = new AtomicInteger();
+    private volatile long failedAt;
+    private @Nullable Long incompleteSince;
     private volatile HorizonFingerprint known;
     private volatile @Nullable String behind;
 
@@ -129,7 +154,8 @@ public final class TombstoneCollector {
         this.loop = context.loop();
         this.clock = context.clock();
         this.retention = context.options().tombstoneRetention();
-        this.lacks = new HorizonMismatches(retention.compareTo(LONGEST_GRACE) < 0 ? retention : LONGEST_GRACE);
+        this.grace = retention.compareTo(LONGEST_GRACE) < 0 ? retention : LONGEST_GRACE;
+        this.lacks = new HorizonMismatches(grace);
         this.members = members;
         this.partings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
         this.known = HorizonFingerprint.of(state.horizon());
@@ -157,6 +183,7 @@ public final class TombstoneCollector {
 
     private void scheduleNext() {
         loop.schedule(pause(), () -> {
+            returning.removeIf(peer -> members.find(peer).isEmpty());
             keepFirstEpoch();
             beginGeneration();
             collect();
@@ -200,7 +227,7 @@ public final class TombstoneCollector {
     public @Nullable HorizonMismatch asked(ActorId peer, Map<ActorId, ActorVersions> holds, Horizon theirs) {
         Horizon horizon = rule.horizon();
         TombstoneRule.Relation relation = rule.asked(peer, holds, theirs, ledger.snapshot(), members());
-        note(peer, relation);
+        note(peer, relation, theirs);
         switch (relation) {
             case EQUAL -> {
                 served();
@@ -232,7 +259,7 @@ public final class TombstoneCollector {
     /** Handles such a reply. Completes with whether the horizon has moved, so that the peer should be asked again. */
     public CompletableFuture<Boolean> answered(ActorId peer, HorizonMismatch answer) {
         TombstoneRule.Relation relation = rule.answered(answer.horizon(), answer.behind(), ledger.snapshot());
-        note(peer, relation);
+        note(peer, relation, answer.horizon());
         return relation == TombstoneRule.Relation.TO_BE_ALIGNED || relation == TombstoneRule.Relation.PEER_BEHIND
                 ? align(answer.horizon())
                 : CompletableFuture.completedFuture(false);
@@ -260,21 +287,50 @@ public final class TombstoneCollector {
         return MemberPresence.of(members.members(), listener().isCurrent());
     }
 
-    private void note(ActorId peer, TombstoneRule.Relation relation) {
+    private void note(ActorId peer, TombstoneRule.Relation relation, Horizon theirs) {
         boolean parted = relation == TombstoneRule.Relation.PARTED;
+        if (parted || relation == TombstoneRule.Relation.PEER_BEHIND) {
+            returning.add(peer);
+        } else if (returning.remove(peer)) {
+            returns.incrementAndGet();
+        }
         if (!parted && relation != TombstoneRule.Relation.SELF_BEHIND) {
             lacks.forget(peer);
             return;
         }
         boolean lasts = lacks.note(peer, loop.now(), parted);
-        if (parted) {
-            if (lasts) {
-                partings.error("{}", String.format(Locale.ROOT, PARTED, peer));
-            }
-        } else if ((lasts || mayCopyEarly()) && behind == null && catchingUp.compareAndSet(false, true)) {
-            earlyCopies.incrementAndGet();
-            catchUp(peer, lasts);
+        if (parted && lasts) {
+            partings.error("{}", String.format(Locale.ROOT, PARTED, peer));
         }
+        // The other side of a parting may run a version that never merges, or fail to.
+        boolean due = parted ? lasts && (rule.mergesFirst(theirs) || lacks.isOverdue(peer)) : lasts || mayCopyEarly();
+        if (due && !isPausing() && catchingUp.compareAndSet(false, true)) {
+            earlyCopies.incrementAndGet();
+            catchUp(peer, lasts, parted);
+        }
+    }
+
+    private boolean isPausing() {
+        int pause = Math.min(failedCopies.get(), MAX_RETRY_PAUSE);
+        return pause > 0 && loop.now() - failedAt < pause * grace.toNanos();
+    }
+
+    /**
+     * Returns a value that changes when earlier snapshots of this node would mislead a peer: the horizon has moved, or a
+     * node has returned from a long absence. Those that were away with it need the rows that it has brought (G5).
+     *
+     * @return null while this new node has a horizon but not the versions below it, so that its ledger does not tell what
+     *     the cluster has seen. That ends after a while, since their last holder may be gone
+     */
+    public synchronized @Nullable Object snapshotBasis() {
+        HorizonFingerprint horizon = known();
+        if (horizon.horizon().isHeldBy(context.committedVersions())) {
+            incompleteSince = null;
+        } else if (incompleteSince == null) {
+            incompleteSince = loop.now();
+        }
+        boolean waits = incompleteSince != null && loop.now() - incompleteSince < MAX_INCOMPLETE * grace.toNanos();
+        return waits ? null : List.of(horizon.fingerprint(), returns.get());
     }
 
     private boolean mayCopyEarly() {
@@ -285,10 +341,11 @@ public final class TombstoneCollector {
      * Replaces the database with a snapshot of the peer's. A node without a horizon does so at once, because versions
      * alone never bring it one. Usually it is a new node that has met other new ones first.
      *
-     * @param lasts whether writes are refused if that fails; otherwise it is tried again
+     * @param lasts whether a failure delays the next attempt, and makes the node refuse writes until one succeeds
+     * @param parted whether the peer has missed deletions too; this node's side then keeps accepting writes
      */
     @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
-    private void catchUp(ActorId peer, boolean lasts) {
+    private void catchUp(ActorId peer, boolean lasts, boolean parted) {
         if (lasts) {
             log.warn(
                     "This node was away for longer than the cluster keeps tombstones; fetching a snapshot of the"
@@ -296,12 +353,16 @@ public final class TombstoneCollector {
                     peer);
         }
         listener().behind(peer).thenAccept(done -> {
-            catchingUp.set(false);
             if (!done && lasts) {
-                behind = BEHIND;
-                log.error(BEHIND);
-                listener().stuck(BEHIND);
+                failedAt = loop.now();
+                failedCopies.incrementAndGet();
+                if (!parted) {
+                    behind = BEHIND;
+                    log.error(BEHIND);
+                    listener().stuck(BEHIND);
+                }
             }
+            catchingUp.set(false);
         });
     }
 
@@ -311,6 +372,9 @@ public final class TombstoneCollector {
         Epoch epoch = tombstones.epoch();
         rule.replaced(tombstones.horizon(), new TombstoneEpoch(epoch.passed(), epoch.startedAt()));
         lacks.clear();
+        failedCopies.set(0);
+        listener().recovered(BEHIND);
+        behind = null;
     }
 
     /** Joins a peer's horizon if this node has missed nothing. Completes with whether the own horizon has moved. */

@@ -3,6 +3,7 @@ package dev.corrosion.node.tombstones;
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -110,6 +111,14 @@ final class TombstoneRule {
             return theyPass ? Relation.TO_BE_ALIGNED : Relation.PEER_BEHIND;
         }
         return theyPass || givesWay(here, theirs) ? Relation.SELF_BEHIND : Relation.PARTED;
+    }
+
+    /** Returns whether this node's side takes the snapshot first if two are {@link Relation#PARTED}. Only one side does. */
+    boolean mergesFirst(Horizon theirs) {
+        return Comparator.<Horizon>comparingInt(side -> side.versions().size())
+                        .thenComparing(side -> side.fingerprint().toString())
+                        .compare(horizon, theirs)
+                < 0;
     }
 
     /** Handles the horizon that a peer sent instead of changes. */

@@ -83,7 +83,7 @@ public record CorrosionProperties(
      * @param queryTimeout Maximum time for a query to wait and run. A query that takes longer is cancelled and fails.
      * @param tombstoneRetention Minimum time to keep the tombstone of a deleted row. It is also kept until all members
      *     have received it. A node that was away for longer and has missed the deletion takes over a copy of a member's
-     *     database and merges its own writes into it.
+     *     database and merges what the copy lacks into it.
      * @param keepIdentity Whether a database that was copied, moved to another disk or restored from a backup keeps its
      *     actor ID instead of getting a new one. Enable this only if the original is gone for good and was not written
      *     to after the copy was made.

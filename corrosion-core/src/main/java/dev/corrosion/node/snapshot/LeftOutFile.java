@@ -1,0 +1,193 @@
+package dev.corrosion.node.snapshot;
+
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.Sql;
+import dev.corrosion.crdt.replica.RowLookup.Cell;
+import dev.corrosion.crdt.replica.RowLookup.Found;
+import dev.corrosion.internal.FileMode;
+import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.store.DatabaseBackup;
+import dev.corrosion.store.PreparedStatements;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the rows that a snapshot has left out into a SQLite file, which {@code corrosion restore --table} reads like a
+ * backup. Its tables have no constraints, so they take any row, and both rows if two sides lose values under one key.
+ * Rows of tables whose key columns are unknown are stored as parked changes. The file is created with the first row.
+ */
+final class LeftOutFile implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(LeftOutFile.class);
+
+    private static final String META = "__corrosion_meta";
+    private static final String PARKED = "__corrosion_parked";
+
+    private final Path file;
+    private final Connection source;
+    private final List<ReplicatedTable> tables;
+
+    /** Columns of the tables created so far. */
+    private final Map<String, Set<String>> columns = new HashMap<>();
+
+    private @Nullable Connection connection;
+    private @Nullable PreparedStatements statements;
+    private long rows;
+
+    /**
+     * What a file has.
+     *
+     * @param database name of the named database that it belongs to; null for the global one
+     */
+    record Content(List<String> tables, @Nullable String database) {}
+
+    /** @param source database that has these tables */
+    LeftOutFile(Path file, Connection source, List<ReplicatedTable> tables) {
+        this.file = file;
+        this.source = source;
+        this.tables = tables;
+    }
+
+    long rows() {
+        return rows;
+    }
+
+    void add(String table, byte[] pk, Found row) throws SQLException {
+        try {
+            List<@Nullable Object> key = PackedKey.unpack(pk);
+            ReplicatedTable known = ReplicatedTable.find(tables, table).orElse(null);
+            if (known == null || known.key().size() != key.size()) {
+                park(table, pk, row);
+            } else {
+                insert(known, key, row);
+            }
+            rows++;
+        } catch (SQLException | IOException e) {
+            throw LeftOutFiles.notSaved(file, e);
+        }
+    }
+
+    private void insert(ReplicatedTable table, List<@Nullable Object> key, Found row) throws SQLException, IOException {
+        PreparedStatements out = open();
+        String name = SqlNames.quote(table.name());
+        Set<String> present = columns.get(table.name());
+        if (present == null) {
+            present = create(out, table);
+            columns.put(table.name(), present);
+        }
+        List<String> names = new ArrayList<>(table.key());
+        List<@Nullable Object> values = new ArrayList<>(key);
+        for (Map.Entry<String, Cell> cell : row.cells().entrySet()) {
+            if (present.add(cell.getKey())) {
+                out.update("ALTER TABLE " + name + " ADD COLUMN " + SqlNames.quote(cell.getKey()));
+            }
+            names.add(cell.getKey());
+            values.add(cell.getValue().value());
+        }
+        out.update(
+                "INSERT INTO " + name + " (" + Sql.names(names) + ") VALUES (" + Sql.placeholders(names.size()) + ")",
+                values.toArray());
+    }
+
+    /** The columns keep their defaults, which a row shows if it is older than they are. */
+    private Set<String> create(PreparedStatements out, ReplicatedTable table) throws SQLException {
+        Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        List<String> definitions = new ArrayList<>();
+        PlainSql.forEach(
+                source,
+                "SELECT name, dflt_value FROM pragma_table_info(?)",
+                column -> {
+                    names.add(column.getString(1));
+                    definitions.add(SqlNames.quote(column.getString(1))
+                            + (column.getString(2) == null ? "" : " DEFAULT " + defaultValue(column.getString(2))));
+                },
+                table.name());
+        out.update("CREATE TABLE " + SqlNames.quote(table.name()) + " (" + String.join(", ", definitions) + ")");
+        return names;
+    }
+
+    /** SQLite reports an expression without its parentheses, and takes a name for a text only without them. */
+    private static String defaultValue(String sql) {
+        return SqlTokenizer.tokenize(sql).size() == 1 ? sql : "(" + sql + "\n)";
+    }
+
+    private void park(String table, byte[] pk, Found row) throws SQLException, IOException {
+        String insert = "INSERT OR REPLACE INTO " + PARKED + " VALUES (?, ?, ?, ?, ?, ?)";
+        open().update(insert, table, pk, Change.SENTINEL, null, row.cl(), row.cl());
+        for (Map.Entry<String, Cell> entry : row.cells().entrySet()) {
+            Cell cell = entry.getValue();
+            open().update(insert, table, pk, entry.getKey(), cell.value(), cell.colVersion(), row.cl());
+        }
+    }
+
+    private PreparedStatements open() throws SQLException, IOException {
+        if (statements == null) {
+            Files.deleteIfExists(file);
+            FileMode.createPrivate(file);
+            connection = DatabaseBackup.openExclusive(file);
+            PlainSql.execute(
+                    connection,
+                    List.of(
+                            "BEGIN",
+                            "CREATE TABLE " + META + " (name TEXT PRIMARY KEY, value)",
+                            "INSERT INTO " + META + " VALUES ('left_out', 1)",
+                            "CREATE TABLE " + PARKED + " (tbl, pk, cid, val, cv, cl, PRIMARY KEY (tbl, pk, cid))"));
+            SnapshotDatabase.copyDatabaseName(source, connection);
+            statements = new PreparedStatements(connection);
+        }
+        return statements;
+    }
+
+    /** Completes the file, which has rows, and returns it. It is not flushed yet. */
+    Path finish() throws SQLException, IOException {
+        open().update("COMMIT");
+        disconnect();
+        return file;
+    }
+
+    static Content read(Path file) throws SQLException {
+        try (Connection saved = DatabaseBackup.openExclusive(file)) {
+            List<String> names = PlainSql.texts(
+                    saved, "SELECT value FROM " + META + " WHERE name = 'database' AND value <> 'global'");
+            return new Content(
+                    PlainSql.texts(
+                            saved,
+                            "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT IN ('" + META + "', '"
+                                    + PARKED + "') UNION SELECT tbl FROM " + PARKED + " ORDER BY 1"),
+                    names.isEmpty() ? null : names.get(0));
+        }
+    }
+
+    private void disconnect() throws SQLException {
+        if (connection != null) {
+            connection.close();
+        }
+    }
+
+    /** Deletes the file, unless it has got its final name. */
+    @Override
+    public void close() throws SQLException {
+        disconnect();
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            log.warn("Failed to delete {}: {}", file, e.toString());
+        }
+    }
+}
