@@ -11,6 +11,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Member;
 import dev.corrosion.Statement;
+import dev.corrosion.SyncState;
+import dev.corrosion.SyncState.Phase;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import dev.corrosion.spring.LiveStreams;
 import java.sql.SQLException;
@@ -18,8 +20,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,6 +42,8 @@ class CorrosionDiscoveryTests {
     private CorrosionServiceRegistry remoteRegistry;
     private LiveStreams liveStreams;
     private CorrosionDiscovery discovery;
+
+    private final Sinks.Many<SyncState> states = Sinks.many().replay().latest();
 
     @BeforeEach
     void createThreeNodesWithOrdersOnSecond() throws SQLException {
@@ -233,11 +235,8 @@ class CorrosionDiscoveryTests {
 
     @Test
     void lookupsOfNewNodeWaitForTheCatalogue() throws Exception {
-        AtomicBoolean synced = new AtomicBoolean();
-        Corrosion joining = Mockito.mock(Corrosion.class, AdditionalAnswers.delegatesTo(localNode));
-        Mockito.doAnswer(call -> synced.get() ? Optional.empty() : Optional.of("it is copying"))
-                .when(joining)
-                .unavailable();
+        Corrosion joining = nodeWithStates();
+        enter(Phase.JOINING, "it is copying");
         try (CorrosionDiscovery early = new CorrosionDiscovery(joining, liveStreams)) {
             var reactive = new CorrosionReactiveDiscoveryClient(early, 0)
                     .getInstances("mail")
@@ -250,31 +249,32 @@ class CorrosionDiscoveryTests {
             assertThatThrownBy(early::probe).hasMessageContaining("it is copying");
 
             cluster.write(ServiceRows.instance(thirdNode, "mail", "mail:1", 25));
-            synced.set(true);
+            enter(Phase.CURRENT, "");
             assertThat(reactive.join()).hasSize(1);
             assertThat(blocking.get()).hasSize(1);
         }
     }
 
+    private Corrosion nodeWithStates() {
+        Corrosion node = Mockito.mock(Corrosion.class, AdditionalAnswers.delegatesTo(localNode));
+        Mockito.doAnswer(call -> states.asFlux().blockFirst().unavailable())
+                .when(node)
+                .unavailable();
+        Mockito.doReturn(states.asFlux()).when(node).syncStates();
+        return node;
+    }
+
+    private void enter(Phase phase, String reason) {
+        states.tryEmitNext(new SyncState(phase, phase == Phase.CURRENT, false, reason))
+                .orThrow();
+    }
+
     /** A node that has given up on its seed nodes installs a snapshot when they return. Its subscriptions follow later. */
     @Test
     void catalogueFromBeforeASnapshotIsNotCurrent() {
-        AtomicBoolean installing = new AtomicBoolean();
         Sinks.Empty<Void> subscriptionsFollow = Sinks.empty();
-        Corrosion late = Mockito.mock(Corrosion.class, AdditionalAnswers.delegatesTo(localNode));
-        Thread test = Thread.currentThread();
-        AtomicInteger polls = new AtomicInteger();
-        Mockito.doAnswer(call -> {
-                    if (!installing.get()) {
-                        return Optional.empty();
-                    }
-                    if (!Thread.currentThread().equals(test)) {
-                        polls.incrementAndGet();
-                    }
-                    return Optional.of("it is installing a snapshot");
-                })
-                .when(late)
-                .unavailable();
+        Corrosion late = nodeWithStates();
+        enter(Phase.UNCONNECTED, "it is alone");
         Mockito.doAnswer(call -> localNode
                         .subscribe(call.getArgument(0), call.getArgument(1))
                         .delaySubscription(subscriptionsFollow.asMono()))
@@ -283,11 +283,10 @@ class CorrosionDiscoveryTests {
         try (CorrosionDiscovery discovery = new CorrosionDiscovery(late, liveStreams)) {
             assertThat(discovery.currentCatalog().orElseThrow()).containsKey("orders");
 
-            installing.set(true);
+            enter(Phase.JOINING, "it is installing a snapshot");
             cluster.write(ServiceRows.instance(thirdNode, "mail", "mail:1", 25));
             assertThatThrownBy(discovery::probe).hasMessageContaining("installing");
-            await().until(() -> polls.get() >= 2); // the second one shows that the first has had its effect
-            installing.set(false);
+            enter(Phase.CURRENT, "");
             assertThat(discovery.currentCatalog()).isEmpty();
             assertThatThrownBy(discovery::probe).hasMessageContaining("it has not been read yet");
             assertThat(discovery.instances("orders")).hasSize(1);

@@ -88,7 +88,6 @@ public final class LiveCatalog implements AutoCloseable {
         return corrosion
                 .syncStates()
                 .onErrorComplete() // of an agent, which refuses its clients itself
-                .publishOn(Schedulers.boundedElastic(), 1)
                 .map(state -> corrosion.unavailable().isEmpty());
     }
 
