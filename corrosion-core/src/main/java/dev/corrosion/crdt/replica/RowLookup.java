@@ -33,6 +33,8 @@ public final class RowLookup implements AutoCloseable {
     private final PreparedStatements statements;
     private final List<ReplicatedTable> tables;
 
+    private final Map<String, TableChanges> prepared = new HashMap<>();
+
     /** Transaction that has left a record. */
     public record Origin(ActorId actor, long version, String ts) {}
 
@@ -73,10 +75,12 @@ public final class RowLookup implements AutoCloseable {
     public Found find(String table, byte[] pk) throws SQLException {
         Life life = new Life();
         List<@Nullable Object> key = PackedKey.unpack(pk);
-        Optional<ReplicatedTable> known = ReplicatedTable.find(tables, table);
-        if (known.isPresent() && !new KeyTypes(statements, known.get()).isForeign(pk)) {
-            Map<Integer, Cell> written = readClocks(new ClockTables(known.get()), key, life);
-            readValues(known.get(), key, written, life);
+        TableChanges known = prepared.computeIfAbsent(table, name -> ReplicatedTable.find(tables, name)
+                .map(found -> new TableChanges(statements, found))
+                .orElse(null));
+        if (known != null && !known.hasOtherKey(pk)) {
+            Map<Integer, Cell> written = readClocks(known.clock(), key, life);
+            readValues(known.clock().table(), key, written, life);
         }
         life = withParked(table, pk, life);
         return new Found(life.cl, life.creation, life.writers, life.cells);

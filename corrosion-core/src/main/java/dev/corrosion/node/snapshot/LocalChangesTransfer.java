@@ -1,5 +1,6 @@
 package dev.corrosion.node.snapshot;
 
+import static dev.corrosion.node.snapshot.RowTransferRule.DROPPED;
 import static dev.corrosion.node.snapshot.RowTransferRule.UNCHANGED;
 
 import dev.corrosion.ActorId;
@@ -93,7 +94,9 @@ public final class LocalChangesTransfer implements AutoCloseable {
             findRowsDeletedHere();
         }
         transferVersions(behind);
-        long recorded = finishRows(now);
+        long recorded = recordRows(now);
+        keepCreations();
+        saveLostRows();
         PlainSql.execute(there.connection(), "DROP TABLE " + ROWS);
         return new Result(leftOut.rows(), recorded);
     }
@@ -217,7 +220,9 @@ public final class LocalChangesTransfer implements AutoCloseable {
     private Row decide(String table, byte[] pk) throws SQLException {
         Found own = mine.find(table, pk);
         Found other = theirs.find(table, pk);
-        Row row = new Row(table, pk, own.cl(), rule.decide(table, own, other), true);
+        long decision = rule.decide(table, own, other);
+        Row row = new Row(
+                table, pk, own.cl(), decision, decision == DROPPED || (other.cl() > 0 && decision <= other.cl()));
         if (row.decision() == UNCHANGED && rule.overwritesUnseen(own, other)) {
             leftOut.add(table, pk, other);
         }
@@ -251,32 +256,52 @@ public final class LocalChangesTransfer implements AutoCloseable {
         }
     }
 
-    /** Records rows anew, and saves those that are lost. Returns the new version; 0 if there is none. */
-    private long finishRows(Instant now) throws SQLException {
+    /** Records rows anew. Returns the new version; 0 if there is none. */
+    private long recordRows(Instant now) throws SQLException {
         long version = copy.replica().own().version() + 1;
         long seq = 0;
-        for (Row row = next("", new byte[0]); row != null; row = next(row.table(), row.pk())) {
+        long bytes = 0;
+        List<Change> page = new ArrayList<>();
+        String recorded = "decision > 0";
+        for (Row row = next(recorded, null); row != null; row = next(recorded, row)) {
             Found own = mine.find(row.table(), row.pk());
-            if (row.decision() > 0) {
-                Found other = theirs.find(row.table(), row.pk());
-                List<Change> changes =
-                        rule.record(row.table(), row.pk(), row.decision(), own, other, version, seq, now);
-                if (seq == 0 && !changes.isEmpty()) {
+            Found other = theirs.find(row.table(), row.pk());
+            for (Change change : rule.record(row.table(), row.pk(), row.decision(), own, other, version, seq, now)) {
+                if (seq++ == 0) {
                     copy.replica().own().advanceTo(there.connection(), version);
                 }
-                merge(changes);
-                seq += changes.size();
+                page.add(change);
+                bytes += change.estimatedBytes();
             }
+            if (bytes >= PAGE_BYTES) {
+                merge(page);
+                page.clear();
+                bytes = 0;
+            }
+        }
+        merge(page);
+        return seq == 0 ? 0 : version;
+    }
+
+    /** Keeps new rows recognizable, since another snapshot may follow before any peer has them. */
+    private void keepCreations() throws SQLException {
+        String withoutSentinel = "cl = 1 AND decision = " + UNCHANGED;
+        for (Row row = next(withoutSentinel, null); row != null; row = next(withoutSentinel, row)) {
+            Found own = mine.find(row.table(), row.pk());
             Origin creation = own.creation();
-            if (row.decision() == UNCHANGED && own.cl() == 1 && creation != null && rule.isNewToSnapshot(own)) {
-                // It stays recognizable as new, since another snapshot may follow before any peer has it.
+            if (creation != null && rule.isNewToSnapshot(own)) {
                 theirs.restoreCreation(row.table(), row.pk(), creation);
             }
-            if (row.atRisk() && rule.isLost(own, theirs.find(row.table(), row.pk()))) {
+        }
+    }
+
+    private void saveLostRows() throws SQLException {
+        for (Row row = next("at_risk", null); row != null; row = next("at_risk", row)) {
+            Found own = mine.find(row.table(), row.pk());
+            if (rule.isLost(own, theirs.find(row.table(), row.pk()))) {
                 leftOut.add(row.table(), row.pk(), own);
             }
         }
-        return seq == 0 ? 0 : version;
     }
 
     /** The first decision about a row stays. */
@@ -295,8 +320,12 @@ public final class LocalChangesTransfer implements AutoCloseable {
         return first(" WHERE tbl = ? AND pk = ?", change.table(), change.pk());
     }
 
-    private @Nullable Row next(String table, byte[] pk) throws SQLException {
-        return first(" WHERE (tbl, pk) > (?, ?) ORDER BY tbl, pk LIMIT 1", table, pk);
+    /** @param after null for the first row that meets the condition */
+    private @Nullable Row next(String condition, @Nullable Row after) throws SQLException {
+        return first(
+                " WHERE (tbl, pk) > (?, ?) AND " + condition + " ORDER BY tbl, pk LIMIT 1",
+                after == null ? "" : after.table(),
+                after == null ? new byte[0] : after.pk());
     }
 
     private @Nullable Row first(String where, String table, byte[] pk) throws SQLException {

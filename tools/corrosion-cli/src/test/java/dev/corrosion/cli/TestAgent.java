@@ -81,7 +81,8 @@ public final class TestAgent implements AutoCloseable {
         public void close() {}
     }
 
-    private TestAgent(
+    /** @param opener opens the node, perhaps with other options */
+    public TestAgent(
             Path directory, String tables, HttpApiOptions options, Function<CorrosionOptions, Corrosion> opener) {
         database = directory.resolve("corrosion.db");
         node = opener.apply(CorrosionOptions.builder()
