@@ -3,6 +3,11 @@ package dev.corrosion.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.build.Tier;
+import dev.corrosion.build.LongerAtNight;
+import org.junit.jupiter.params.provider.MethodSource;
+import java.util.stream.LongStream;
+import java.util.Random;
 import dev.corrosion.NodeMetric;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
@@ -241,6 +246,57 @@ class HiddenRowsTest {
         cluster.write(a, "UPDATE orders SET state = 'paid' WHERE id = 1", "DELETE FROM orders WHERE id = 2");
         assertThat(rows(b)).containsExactly("[1, one, paid]");
         assertHidesNothing(b);
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Tier.choose(4, 100));
+    }
+
+    @ParameterizedTest
+    @LongerAtNight
+    @MethodSource("seeds")
+    void showsExactlyTheRowsThatFitAfterRandomWrites(long seed) {
+        String loose = "CREATE TABLE t (k INTEGER PRIMARY KEY, x INT, y INT, z INT DEFAULT 0);";
+        String tight = "CREATE TABLE t (k INTEGER PRIMARY KEY, x INT CHECK (x < 7), y INT NOT NULL);";
+        cluster.start(loose, a, c);
+        cluster.start(tight, b);
+        Random random = new Random(seed);
+        for (int step = 0; step < 150; step++) {
+            Machine machine = world.machines.get(random.nextInt(3));
+            int k = random.nextInt(6);
+            int x = random.nextInt(machine == b ? 7 : 10);
+            String y = machine != b && random.nextInt(4) == 0 ? "NULL" : "" + random.nextInt(10);
+            switch (random.nextInt(12)) {
+                case 0, 1 ->
+                    world.write(machine, "INSERT OR REPLACE INTO t (k, x, y) VALUES (" + k + ", " + x + ", " + y + ")");
+                case 2, 3 -> world.write(machine, "UPDATE t SET x = " + x + " WHERE k = " + k);
+                case 4, 5 -> world.write(machine, "UPDATE t SET y = " + y + " WHERE k <= " + k);
+                case 6 -> world.write(a, "UPDATE t SET z = " + x + " WHERE k = " + k);
+                case 7 -> world.write(machine, "DELETE FROM t WHERE k = " + k);
+                case 8 -> world.cutOff(machine);
+                case 9 -> world.links.heal();
+                case 10 -> world.run(Duration.ofMillis(random.nextInt(1000)));
+                default -> {
+                    if (random.nextInt(4) == 0) {
+                        cluster.start(random.nextBoolean() ? loose : tight, b);
+                    }
+                }
+            }
+        }
+        cluster.start(tight, b);
+        world.links.heal(); world.run(Duration.ofSeconds(20));
+
+        List<Row> all = node(a).query("SELECT * FROM t");
+        List<Row> fitting = node(a).query("SELECT k, x, y FROM t WHERE x < 7 AND y IS NOT NULL");
+        assertThat(node(b).query("SELECT k, x, y FROM t")).isEqualTo(fitting);
+        assertThat(hidden(b)).isEqualTo(all.size() - fitting.size());
+
+        cluster.stop(a);
+        cluster.stop(c);
+        a.wipe();
+        cluster.start(loose, a);
+        world.run(Duration.ofSeconds(10));
+        assertThat(node(a).query("SELECT * FROM t")).isEqualTo(all);
     }
 
     private static void assertUnfit(Machine machine) {
