@@ -22,7 +22,6 @@ final class Tampering {
             }
             Function.create(connection, "__corrosion_recording", new Zero(), 3, 0);
             Function.create(connection, "__corrosion_seq", new Zero(), 2, 0);
-            Function.create(connection, "__corrosion_replaced", new Zero(), -1, 0);
             for (String sql : statements) {
                 statement.execute(sql);
             }

@@ -3,20 +3,19 @@ package dev.corrosion.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.corrosion.build.Tier;
-import dev.corrosion.build.LongerAtNight;
-import org.junit.jupiter.params.provider.MethodSource;
-import java.util.stream.LongStream;
-import java.util.Random;
 import dev.corrosion.NodeMetric;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState.Phase;
+import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Tier;
 import dev.corrosion.node.SimulatedNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows that do not fit the table of a node (rules M16, L22). */
@@ -159,6 +159,7 @@ class HiddenRowsTest {
 
         assertThat(hidden(b)).isEqualTo(1);
         assertThat(cluster.tombstones(b)).isZero();
+        assertKeyIsTaken(b, "INSERT INTO orders (id) VALUES (2)"); // the collection has written the triggers anew
         assertThat(node(b).status().counters().get("corrosion.verify.rows")).isPositive();
 
         cluster.start(WIDE, b);
@@ -176,7 +177,7 @@ class HiddenRowsTest {
                 "INSERT OR IGNORE INTO orders VALUES ('1', 'a', 'new')",
                 "INSERT INTO orders VALUES (1, 'a', 'new') ON CONFLICT DO UPDATE SET note = 'a'",
                 "UPDATE orders SET id = 1")) {
-            assertThatThrownBy(() -> world.write(b, sql)).hasMessageContaining("a hidden row of orders has this key");
+            assertKeyIsTaken(b, sql);
         }
         cluster.write(b, "INSERT OR REPLACE INTO orders VALUES (1, 'a', 'new')");
 
@@ -217,6 +218,7 @@ class HiddenRowsTest {
         world.run(Duration.ofSeconds(5));
         assertThat(node(b).status().counters()).containsEntry("corrosion.snapshots.installed", 1L);
         assertHides(b, "orders hides 1 row");
+        assertKeyIsTaken(b, "INSERT INTO orders (id) VALUES (1)");
         cluster.stop(a);
         cluster.start(WIDE, c);
         world.run(Duration.ofSeconds(5));
@@ -284,7 +286,8 @@ class HiddenRowsTest {
             }
         }
         cluster.start(tight, b);
-        world.links.heal(); world.run(Duration.ofSeconds(20));
+        world.links.heal();
+        world.run(Duration.ofSeconds(20));
 
         List<Row> all = node(a).query("SELECT * FROM t");
         List<Row> fitting = node(a).query("SELECT k, x, y FROM t WHERE x < 7 AND y IS NOT NULL");
@@ -297,6 +300,10 @@ class HiddenRowsTest {
         cluster.start(loose, a);
         world.run(Duration.ofSeconds(10));
         assertThat(node(a).query("SELECT * FROM t")).isEqualTo(all);
+    }
+
+    private void assertKeyIsTaken(Machine machine, String sql) {
+        assertThatThrownBy(() -> world.write(machine, sql)).hasMessageContaining("a hidden row of orders has this key");
     }
 
     private static void assertUnfit(Machine machine) {

@@ -3,6 +3,7 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.HiddenTable;
 import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -68,6 +69,10 @@ public final class HiddenRows {
         }
     }
 
+    static boolean exist(Connection connection, String table) throws SQLException {
+        return PlainSql.numberOrNull(connection, "SELECT 1 FROM " + TABLE + " WHERE tbl = ? LIMIT 1", table) != null;
+    }
+
     /** Stores a change whose key the table cannot hold (rule A3). Returns whether it won over what was stored. */
     boolean keepWithOtherKey(Change change) throws SQLException {
         PreparedStatements statements = writer.statements();
@@ -97,7 +102,13 @@ public final class HiddenRows {
         return taken;
     }
 
-    void add(String table, byte[] pk, String reason) throws SQLException {
+    /** Lists a row that has left its table, and makes sure that no local insert takes its key unknowingly (rule L22). */
+    void add(UserTable table, byte[] pk, String reason) throws SQLException {
+        writer.statements().get(table.guardHiddenKeys()).execute();
+        add(table.name(), pk, reason);
+    }
+
+    private void add(String table, byte[] pk, String reason) throws SQLException {
         update("INSERT OR REPLACE INTO " + TABLE + " VALUES (?, ?, ?)", table, pk, shortened(reason));
     }
 

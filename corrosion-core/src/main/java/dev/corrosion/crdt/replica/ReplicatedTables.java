@@ -215,6 +215,9 @@ final class ReplicatedTables {
     private void writeTriggers(Connection connection, ReplicatedTable table, Map<String, String> present)
             throws SQLException {
         Map<String, String> wanted = Triggers.of(table, self, Tombstones.birth(connection, table.name()));
+        if (HiddenRows.exist(connection, table.name())) {
+            wanted.putAll(Triggers.ofHiddenRows(table));
+        }
         if (wanted.equals(present)) {
             return;
         }

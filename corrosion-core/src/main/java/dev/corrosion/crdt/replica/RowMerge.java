@@ -308,7 +308,7 @@ final class RowMerge {
         }
         deleteRow();
         row.hide();
-        hidden.add(table.name(), pk, reason);
+        hidden.add(table, pk, reason);
     }
 
     /** Returns whether a sentinel was made from a parked cell, which then stands for it. */

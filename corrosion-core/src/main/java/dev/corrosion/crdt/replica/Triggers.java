@@ -86,12 +86,6 @@ final class Triggers {
         Map<String, String> all = new LinkedHashMap<>();
         List<String> texts = WrittenText.columns(table);
         triggers.add(all, "insert", "AFTER INSERT", recording(table, texts, WrittenText.ALL), triggers.onInsert());
-        triggers.add(
-                all,
-                "hidden",
-                "BEFORE INSERT",
-                triggers.isHidden() + " AND " + RECORDING + "()",
-                triggers.onHiddenKey());
         triggers.add(all, "delete", "AFTER DELETE", RECORDING_WITHOUT_TEXT, triggers.onDelete());
         boolean wide = table.columns().size() > MAX_UPDATE_TRIGGERS && !triggers.timed;
         if (wide) {
@@ -113,6 +107,19 @@ final class Triggers {
                                 ? recording(table, table.key(), WrittenText.KEY)
                                 : recording(table, texts, WrittenText.ALL)),
                 triggers.onMove() + (wide ? "" : triggers.changedCells()));
+        return all;
+    }
+
+    /** Returns the trigger that only a table with hidden rows has, since it slows down each insert. */
+    static Map<String, String> ofHiddenRows(ReplicatedTable table) {
+        Triggers triggers = new Triggers(table, 0, 1);
+        Map<String, String> all = new LinkedHashMap<>();
+        triggers.add(
+                all,
+                "hidden",
+                "BEFORE INSERT",
+                triggers.isHidden() + " AND " + RECORDING + "()",
+                triggers.onHiddenKey());
         return all;
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** A replicated table with its clock, and the SQL that writes remote changes to it. On the writer thread. */
 final class UserTable {
@@ -23,6 +24,7 @@ final class UserTable {
     private final String delete;
     private final TableChanges changes;
     private final Map<List<String>, String> upserts = new HashMap<>();
+    private @Nullable String guard;
 
     /** @param statements prepared statements of the writer connection */
     UserTable(PreparedStatements statements, ReplicatedTable table) {
@@ -72,6 +74,15 @@ final class UserTable {
 
     String delete() {
         return delete;
+    }
+
+    /** Returns the SQL that creates {@link Triggers#ofHiddenRows} unless it exists. */
+    String guardHiddenKeys() {
+        if (guard == null) {
+            guard = String.join("", Triggers.ofHiddenRows(table).values())
+                    .replaceFirst("TRIGGER", "TRIGGER IF NOT EXISTS");
+        }
+        return guard;
     }
 
     /** Returns the SQL that sets these columns of a row, and creates it if it does not exist. */
