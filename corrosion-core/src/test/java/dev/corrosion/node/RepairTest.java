@@ -6,12 +6,14 @@ import static dev.corrosion.node.TestCluster.awaitSame;
 import static dev.corrosion.node.TestCluster.todos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.CorrosionOptions;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
@@ -83,6 +85,20 @@ class RepairTest {
                 assertThat(strict.status().warnings()).hasSize(1).allMatch(warning -> warning.contains("todo")));
         await().untilAsserted(
                         () -> assertThat(strict.status().missingVersions()).isZero());
+    }
+
+    @Test
+    void reloadRefusesASchemaThatWouldHideRows() {
+        Corrosion node = cluster.start("node");
+        cluster.start("other");
+        awaitMembers(node, 1);
+        node.write(Statement.of("INSERT INTO todo (id, title) VALUES ('first', 'bad')"));
+        String strict = TestCluster.SCHEMA.replace("title TEXT", "title TEXT CHECK (title <> 'bad')");
+
+        assertThatThrownBy(() -> node.migrate(List.of(new CorrosionOptions.SchemaSource("strict", strict)), true))
+                .hasMessageContaining("CHECK constraint failed: title <> 'bad'");
+
+        assertThat(todos(node)).hasSize(1);
     }
 
     @Test

@@ -100,7 +100,7 @@ public record CorrosionProperties(
      *
      * @param locations Locations of the schema files, which are applied in the order of their file names. A location
      *     with wildcards may match no file; any other file must exist.
-     * @param allowDestructive Whether columns that exist may be declared differently, which can change their
+     * @param allowDestructive Whether columns that exist may be declared in a way that can change their
      *     values. If false, the application does not start in this case and lists the changes. A node that was
      *     never in a cluster also deletes the columns and tables that are no longer declared.
      * @param dryRun Whether to log the changes that the schema requires without applying them. The database remains
