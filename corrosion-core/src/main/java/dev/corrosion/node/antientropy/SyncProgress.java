@@ -15,9 +15,11 @@ import dev.corrosion.protocol.SyncPhase;
 import dev.corrosion.sync.InitialSync;
 import dev.corrosion.sync.SyncStateMachine;
 import dev.corrosion.sync.SyncStateMachine.Memory;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -228,7 +230,24 @@ public final class SyncProgress {
                 }));
     }
 
+    /** If other nodes answer at the addresses of all absent members, these are replaced, and not the other side of a partition. */
+    private void dismissReplaced() {
+        List<ActorId> absent = machine.memory().absent();
+        if (absent.isEmpty()) {
+            return;
+        }
+        Set<InetSocketAddress> taken = members.members().stream()
+                .filter(member -> member.state() == Member.State.ALIVE)
+                .map(MemberRecord::address)
+                .collect(Collectors.toCollection(HashSet::new));
+        taken.add(context.transport().address());
+        if (ids(member -> taken.contains(member.address())).containsAll(absent)) {
+            machine.dismiss(member -> true);
+        }
+    }
+
     private void slowTick() {
+        dismissReplaced();
         update();
         context.loop().schedule(SLOW_TICK, this::slowTick);
     }

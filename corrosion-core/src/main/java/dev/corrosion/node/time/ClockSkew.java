@@ -62,10 +62,10 @@ public final class ClockSkew {
     private final MemberView members;
     private final ActiveWarnings warnings;
 
-    /** Oldest first. */
+    /** Oldest first, each against the monotonic clock, so that it stays true when the wall clock is set. */
     private final Map<ActorId, Offset> offsets = new LinkedHashMap<>();
 
-    /** The measurements as of the last one, on the scale of {@link #wallAhead}. They outlast the presence of their members. */
+    /** The measurements as of the last one. They outlast the presence of their members. */
     private List<Offset> last = List.of();
 
     private volatile double largestSeconds = Double.NaN;
@@ -153,7 +153,7 @@ public final class ClockSkew {
 
     private void record(MemberRecord member, Offset offset) {
         offsets.remove(member.id());
-        offsets.put(member.id(), offset);
+        offsets.put(member.id(), offset.plus(wallAhead()));
         if (offset.agrees()) {
             warnings.end(member.id());
         } else {
@@ -171,8 +171,7 @@ public final class ClockSkew {
         if (offsets.size() > MAX_MEMBERS) {
             forget(offsets.keySet().iterator().next());
         }
-        long ahead = wallAhead();
-        last = offsets.values().stream().map(known -> known.plus(ahead)).toList();
+        last = List.copyOf(offsets.values());
         updateLargest();
     }
 
@@ -199,7 +198,9 @@ public final class ClockSkew {
     }
 
     private void updateLargest() {
+        long ahead = wallAhead();
         largestSeconds = offsets.values().stream()
+                .map(known -> known.plus(-ahead))
                 .mapToDouble(offset -> Math.max(0, Math.abs(offset.millis()) - offset.errorMillis()) / 1000.0)
                 .max()
                 .orElse(Double.NaN);
