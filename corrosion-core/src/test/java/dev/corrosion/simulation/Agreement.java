@@ -16,18 +16,11 @@ final class Agreement {
     private static final long INTERVAL_NANOS = 250_000_000;
 
     private final World world;
-    private final List<Machine> machines;
     private long nextCheck;
     private String obstacle = "not checked";
 
     Agreement(World world) {
-        this(world, world.machines);
-    }
-
-    /** @param machines those that are in use */
-    Agreement(World world, List<Machine> machines) {
         this.world = world;
-        this.machines = machines;
     }
 
     boolean isReached() {
@@ -45,12 +38,17 @@ final class Agreement {
 
     private String observe() {
         List<NodeRun> running = world.running();
-        if (running.size() < machines.size()) {
+        if (running.size() < world.machines.size()) {
             return "not all nodes run";
         }
         if (!world.history.isSettled()) {
             return "not all writes are on a disk";
         }
+        return among(running);
+    }
+
+    /** Returns what keeps these nodes from agreeing as a cluster; empty if they do. */
+    static String among(List<NodeRun> running) {
         Map<ActorId, RangeSet> all = new TreeMap<>();
         for (NodeRun process : running) {
             NodeStatus status = process.node().status();

@@ -169,6 +169,35 @@ class ExpiryEvidenceTest {
         assertThat(expires(a)).as("with the clock corrected").isTrue();
     }
 
+    @Test
+    void measurementsFromBeforeTheClockWasSetDoNotVouchForIt() {
+        cluster.start(SCHEMA, a, b, c);
+        put(b, "session", 1800);
+        run(20);
+        a.skew = Duration.ofHours(2);
+        a.process().adjustClock();
+        run(9); // it has asked one of the two since
+        b.leave();
+        c.leave();
+        run(30);
+
+        cluster.assertEverywhere("SELECT k FROM t", "[session]");
+    }
+
+    @Test
+    void membersWhoseAddressesAreAllTakenLoseTheirVotes() {
+        a.seeds = null;
+        cluster.start(SCHEMA, a, b);
+        for (Machine machine : List.of(b, a)) {
+            machine.crash(1);
+            machine.wipe();
+            machine.start();
+            world.run(Duration.ofMillis(100));
+        }
+
+        assertThat(expires(a)).isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 20})
     void replacedMembersDoNotStopExpiry(int secondsDown) {

@@ -27,6 +27,7 @@ final class FleetFindings {
         NOT_EXPIRED_EARLY,
         EXPIRED,
         RENEWAL_KEPT,
+        BACKUPS_KEPT,
         READY_WITH_ALL_ROWS,
         NOTHING_INVENTED
     }

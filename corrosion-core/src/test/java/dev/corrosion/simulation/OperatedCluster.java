@@ -1,8 +1,8 @@
 package dev.corrosion.simulation;
 
-import dev.corrosion.NodeStatus;
+import dev.corrosion.internal.BackupStep;
+import dev.corrosion.named.ExistingTables;
 import dev.corrosion.simulation.FleetFindings.Check;
-import dev.corrosion.simulation.OperatorOracle.Excuse;
 import dev.corrosion.simulation.OperatorOracle.RowKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,14 +14,22 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The machines of one application, and the single steps that an operator takes with them. The oracle learns of each. */
 final class OperatedCluster {
 
     private static final Duration STEP = Duration.ofSeconds(4);
+
+    static final String DATABASE = "shop";
+
+    private static final Pattern FORGET = Pattern.compile("corrosion\\.database\\.forget=([\\w,]+)");
 
     /** A backup, and the writes that its node owed. */
     record Saved(Path file, List<OperatorOracle.Write> writes) {}
@@ -42,17 +50,26 @@ final class OperatedCluster {
     /** Whether the first machine has seed nodes. */
     boolean firstHasSeeds;
 
+    ExistingTables existingTables = ExistingTables.REFUSE;
+
+    /** A node without tables that keeps running, or null. */
+    private @Nullable Machine agent;
+
+    private final Contacts contacts;
     private final Random random;
     private final Path directory;
     private final Map<Machine, Long> startedAt = new HashMap<>();
+    private int backupsMade;
 
     OperatedCluster(World world, Random random, Path directory) {
         this.world = world;
         this.random = random;
         this.directory = directory;
         this.findings = new FleetFindings(world);
-        this.oracle = new OperatorOracle(world, findings);
+        this.contacts = new Contacts(world);
+        this.oracle = new OperatorOracle(world, findings, contacts);
         this.workload = new OperatorWorkload(world, random, oracle);
+        world.watch(contacts);
         world.watch(oracle);
     }
 
@@ -68,11 +85,11 @@ final class OperatedCluster {
     boolean tryStart(Machine machine, Release wanted) {
         machine.schema = wanted.schema;
         machine.allowDestructive = true;
-        machine.seeds = machine == machines.get(0) && !firstHasSeeds
-                ? List.of()
-                : machines.stream()
-                        .map(seed -> "127.0.0.1:" + seed.address.getPort())
-                        .toList();
+        machine.name = "shop";
+        machine.database = oracle.named ? DATABASE : null;
+        machine.existingTables = existingTables;
+        machine.patience = Duration.ofSeconds(10);
+        machine.seeds = machine == machines.get(0) && !firstHasSeeds ? List.of() : seeds();
         world.log.note(machine + " gets " + wanted);
         try {
             machine.start();
@@ -87,6 +104,24 @@ final class OperatedCluster {
         return true;
     }
 
+    private List<String> seeds() {
+        return Stream.concat(machines.stream(), Stream.ofNullable(agent))
+                .map(seed -> "127.0.0.1:" + seed.address.getPort())
+                .toList();
+    }
+
+    void startAgent() {
+        agent = world.add();
+        agent.schema = "";
+        agent.seeds = seeds();
+        agent.start();
+    }
+
+    /** Returns the node with the application's tables on a machine where it is open. */
+    NodeRun node(Machine machine) {
+        return Objects.requireNonNull(oracle.node(machine));
+    }
+
     void stop(Machine machine, boolean kill) {
         if (!kill) {
             machine.leave();
@@ -98,7 +133,8 @@ final class OperatedCluster {
     void wipe(Machine machine) {
         world.log.note(machine + " loses its volume");
         machine.wipe();
-        oracle.wiped(machine);
+        contacts.volumeChanged(machine, false, false);
+        oracle.replaced(machine, null);
     }
 
     /** Destroys the volume of a stopped machine, and returns the machine that takes its place. */
@@ -113,8 +149,19 @@ final class OperatedCluster {
         return next;
     }
 
-    Saved backUp(NodeRun process) {
-        Path file = directory.resolve("backup" + backups.size() + ".db");
+    /** Does what the schedule does when a backup is due. */
+    void backUpOnSchedule(NodeRun process) {
+        BackupStep step = BackupStep.of(process.node().syncState(), BackupStep.PATIENCE);
+        if (step != BackupStep.WAIT) {
+            backUp(process);
+        }
+        if (step == BackupStep.WRITE_AND_DELETE_OLD && process.isOf(Release.LENIENT.schema)) {
+            oracle.displacesBackups(process);
+        }
+    }
+
+    void backUp(NodeRun process) {
+        Path file = directory.resolve("backup" + backupsMade++ + ".db");
         world.log.note(process.machine() + " makes " + file.getFileName());
         oracle.observe(process);
         Saved saved = new Saved(file, List.copyOf(oracle.owedBy(process.machine())));
@@ -126,30 +173,39 @@ final class OperatedCluster {
         CompletableFuture<Void> durable = process.database().durable();
         world.runUntil(durable::isDone, STEP);
         backups.add(saved);
-        return saved;
     }
 
-    /** Does what {@code corrosion restore --directory} does, on a stopped machine. */
+    /** Does what {@code corrosion restore --directory} does, on a stopped machine. A named database may keep its global one. */
     void restore(Machine machine, Saved backup) {
-        wipe(machine);
+        Path file = oracle.named ? machine.file(DATABASE) : machine.file();
+        if (!oracle.named || random.nextBoolean()) {
+            wipe(machine);
+        }
         world.log.note(machine + " gets " + backup.file().getFileName());
         try {
-            Files.copy(backup.file(), machine.file());
+            Machine.wipe(Files.createDirectories(Objects.requireNonNull(file.getParent())));
+            Files.copy(backup.file(), file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        oracle.restored(machine, backup.writes());
+        oracle.replaced(machine, backup.writes());
     }
 
+    /** Blocks a machine, or only the port of its named database. */
     void block(Machine machine) {
-        world.cutOff(machine);
-        oracle.networkChanged();
+        if (oracle.named && random.nextBoolean()) {
+            world.log.note("the second port of " + machine + " is blocked");
+            world.links.block(machine.namedAddress);
+        } else {
+            world.cutOff(machine);
+        }
+        contacts.networkChanged();
     }
 
     void unblock() {
         world.log.note("the network is open");
         world.links.heal();
-        oracle.networkChanged();
+        contacts.networkChanged();
     }
 
     void setClock(Machine machine, Duration skew) {
@@ -160,26 +216,31 @@ final class OperatedCluster {
         }
     }
 
-    static boolean isReady(Machine machine) {
+    boolean isReady(Machine machine) {
         return machine.running() != null
-                && machine.process().node().unavailable().isEmpty();
+                && (!oracle.named || machine.named().isReady())
+                && node(machine).node().syncState().isReady();
+    }
+
+    List<NodeRun> ready() {
+        return machines.stream().filter(this::isReady).map(this::node).toList();
     }
 
     boolean awaitReady(Machine machine, Duration limit) {
-        return world.runUntil(() -> isReady(machine), limit);
+        world.runUntil(() -> isReady(machine) || machine.running() == null, limit);
+        return isReady(machine);
     }
 
     /** Lets time pass, in which the application renews its leases. */
     void pass(Duration time) {
         long end = world.time.now() + time.toNanos();
         while (world.time.now() < end) {
-            List<Machine> ready =
-                    machines.stream().filter(OperatedCluster::isReady).toList();
+            List<NodeRun> ready = ready();
             if (!ready.isEmpty()) {
-                workload.renew(ready.get(random.nextInt(ready.size())).process());
+                workload.renew(ready.get(random.nextInt(ready.size())));
             }
             world.run(Duration.ofNanos(Math.min(STEP.toNanos(), end - world.time.now())));
-            world.running().forEach(oracle::observe);
+            oracle.nodes().forEach(oracle::observe);
         }
     }
 
@@ -187,7 +248,6 @@ final class OperatedCluster {
     boolean settle() {
         unblock();
         machines.stream().filter(machine -> machine.running() == null).forEach(this::start);
-        Agreement agreement = new Agreement(world, machines);
         long end = world.time.now() + Scenario.CONVERGENCE.multipliedBy(2).toNanos();
         String obstacle = "";
         for (int calm = 0; calm < 2; calm = obstacle.isEmpty() ? calm + 1 : 0) {
@@ -196,67 +256,82 @@ final class OperatedCluster {
                 return false;
             }
             pass(Duration.ofMillis(600));
-            obstacle = agreement.isReached() ? unready() : agreement.obstacle();
+            obstacle = obstacle();
             if (!obstacle.isEmpty()) {
                 world.log.note("not settled: " + obstacle);
                 followAdvice();
             }
         }
-        world.running().stream()
-                .filter(process -> process.isOf(Release.LENIENT.schema))
-                .forEach(oracle::check);
+        lenient().forEach(oracle::check);
         return true;
     }
 
-    private String unready() {
-        List<NodeRun> lenient = world.running().stream()
+    private List<NodeRun> lenient() {
+        return oracle.nodes().stream()
                 .filter(process -> process.isOf(Release.LENIENT.schema))
                 .toList();
-        for (NodeRun process : lenient) {
-            Map<RowKey, Long> more = OperatorOracle.rows(process);
-            for (NodeRun other : lenient) {
-                Map<RowKey, Long> rows = new TreeMap<>(more);
+    }
+
+    private String obstacle() {
+        for (Machine machine : machines) {
+            if (!isReady(machine)) {
+                return machine + " is not ready: " + advice(machine);
+            }
+        }
+        String versions = Agreement.among(world.running()) + (oracle.named ? Agreement.among(oracle.nodes()) : "");
+        if (!versions.isEmpty()) {
+            return versions;
+        }
+        for (NodeRun process : lenient()) {
+            for (NodeRun other : lenient()) {
+                Map<RowKey, Long> rows = OperatorOracle.rows(process);
                 rows.entrySet().removeAll(OperatorOracle.rows(other).entrySet());
                 if (!rows.isEmpty()) {
                     return process.machine() + " has " + rows + ", unlike " + other.machine();
                 }
             }
         }
-        return machines.stream()
-                .flatMap(machine -> machine.process().node().unavailable().map(why -> machine + ": " + why).stream())
-                .findFirst()
-                .orElse("");
+        return "";
     }
 
-    /** Does what one node asks for, beginning with the last machine. */
+    /** Returns the error with which the start on a machine has failed, and what its nodes say is wrong. */
+    String advice(Machine machine) {
+        Exception failure = oracle.named ? machine.named().failure() : null;
+        return (failure == null ? "" : failure.getMessage())
+                + Stream.of(machine.running(), machine.runningNamed())
+                        .filter(Objects::nonNull)
+                        .map(process -> process.node().status())
+                        .map(status -> status.problems() + status.unavailable().orElse(""))
+                        .toList();
+    }
+
+    /** Does what the nodes ask for, and starts those again whose start has failed. */
     private void followAdvice() {
-        for (int i = machines.size() - 1; i >= 0; i--) {
-            Machine machine = machines.get(i);
-            NodeStatus status = machine.process().node().status();
-            String advice = status.problems() + status.unavailable().orElse("");
+        for (Machine machine : machines) {
+            String advice = advice(machine);
             boolean hasWaited = world.time.now() - startedAt.getOrDefault(machine, 0L)
-                    > Duration.ofSeconds(40).toNanos();
-            if (advice.contains("empty data director")) {
-                oracle.excuse(Excuse.ASKED_FOR_EMPTY_DIRECTORY, machine + ": " + advice);
-                stop(machine, false);
-                wipe(machine);
-            } else if (hidesRows(machine)) {
+                    > Duration.ofSeconds(20).toNanos();
+            Matcher forget = FORGET.matcher(advice);
+            if (forget.find() && ready().isEmpty()) {
+                machine.forget = List.of(forget.group(1).split(",", -1));
+            }
+            if (hidesRows(machine)) {
                 release = Release.LENIENT;
                 stop(machine, false);
             } else if (advice.contains("Restart the application") || (hasWaited && advice.contains("restart it"))) {
                 stop(machine, false);
-            } else {
-                continue;
+            } else if (hasWaited && advice.contains("restart the others")) {
+                machines.forEach(other -> stop(other, false));
             }
-            start(machine);
-            return;
         }
+        machines.stream().filter(machine -> machine.running() == null).forEach(this::start);
     }
 
     /** Returns whether a node says that rows do not fit its release. */
-    static boolean hidesRows(Machine machine) {
-        NodeStatus status = machine.process().node().status();
-        return !machine.process().isOf(Release.LENIENT.schema)
-                && (status.problems() + " " + status.warnings()).contains("orders");
+    boolean hidesRows(Machine machine) {
+        NodeRun process = oracle.node(machine);
+        return process != null
+                && !process.isOf(Release.LENIENT.schema)
+                && process.node().status().warnings().stream().anyMatch(warning -> warning.contains("orders hides"));
     }
 }

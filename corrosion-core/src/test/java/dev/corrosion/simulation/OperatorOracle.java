@@ -4,6 +4,12 @@ import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.WriteResult;
 import dev.corrosion.simulation.FleetFindings.Check;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,9 +19,13 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Knows which acknowledged writes must be readable, whatever an operator does.
@@ -29,17 +39,21 @@ final class OperatorOracle implements Invariant {
     /** Value of a write that deletes its row. */
     static final long DELETED = Long.MAX_VALUE;
 
-    /** Time for which a node may rely on what it has learned from another. */
-    private static final long RECENT = Duration.ofSeconds(12).toNanos();
+    private static final String[] TABLES = {"orders", "outbox", "leases"};
+    private static final Pattern LEFT_OUT_FILE = Pattern.compile("corrosion\\.db-left-out-\\w+\\.db");
 
-    /** Documented rules by which a write may be lost. */
+    /** Documented rules by which a write may be lost, or an expired row stays. */
     enum Excuse {
-        /** A majority has expired a lease whose renewal none of its nodes had. */
+        /** A cluster has expired a lease whose renewal only nodes out of its reach had. */
         RENEWAL_OUT_OF_REACH,
         /** A cluster of one has expired a lease by its own rows and its own clock. */
         CLUSTER_OF_ONE,
-        /** A node has asked for an empty data directory, and the operator has moved its files away. */
-        ASKED_FOR_EMPTY_DIRECTORY
+        /** Either has let a backup displace older ones, although it lacked a write. */
+        BACKUP_OUT_OF_REACH,
+        /** A snapshot has left out a row; the node has saved it in a file, and names the file in a warning. */
+        LEFT_OUT_AND_SAVED,
+        /** Half of the members were lost at once, and a lease stayed until the operator had followed the warning. */
+        NO_MAJORITY
     }
 
     record RowKey(String table, long id) implements Comparable<RowKey> {
@@ -54,7 +68,7 @@ final class OperatorOracle implements Invariant {
         }
     }
 
-    record Write(RowKey key, long value, Machine machine, ActorId actor, long version) {
+    record Write(RowKey key, long value, long at, Machine machine, ActorId actor, long version) {
 
         boolean isIn(Map<ActorId, NodeStatus.Versions> versions) {
             NodeStatus.Versions held = versions.get(actor);
@@ -70,40 +84,42 @@ final class OperatorOracle implements Invariant {
         }
     }
 
-    /** What is known of a running node. */
-    private static final class Run {
-        Map<RowKey, Long> leases = Map.of();
-
-        /** When it has started, or last heard of another node. */
-        long lastContact;
-
-        boolean hasHadContact;
-    }
+    /** Whether the tables are in a named database. */
+    boolean named;
 
     private final World world;
     private final FleetFindings findings;
+    private final Contacts contacts;
     private final List<Write> writes = new ArrayList<>();
     private final Map<Machine, Set<Write>> owed = new HashMap<>();
-    private final Map<Machine, Run> runs = new HashMap<>();
-
-    /** Volumes that are restored or have been in a cluster, so that others may have later writes. */
-    private final Set<Machine> shared = new HashSet<>();
+    private final Map<Machine, Map<RowKey, Long>> leases = new HashMap<>();
 
     /** Rows that an application has deleted or a node has expired, even if that was lost later. */
     private final Set<RowKey> removed = new HashSet<>();
 
-    private final Map<Excuse, Integer> excuses = new EnumMap<>(Excuse.class);
+    /** Largest values of the rows that nodes have left out, saved and warned of. */
+    private final Map<RowKey, Long> saved = new HashMap<>();
 
-    /** When a node has last started or the network has last changed. */
-    private long lastChange;
+    private final Set<Path> savedFiles = new HashSet<>();
+    private final Map<Excuse, Set<RowKey>> excuses = new EnumMap<>(Excuse.class);
 
-    OperatorOracle(World world, FleetFindings findings) {
+    OperatorOracle(World world, FleetFindings findings, Contacts contacts) {
         this.world = world;
         this.findings = findings;
+        this.contacts = contacts;
+    }
+
+    /** Returns the open node that has the application's tables on a machine, or null. */
+    @Nullable NodeRun node(Machine machine) {
+        return named ? machine.runningNamed() : machine.schema.isEmpty() ? null : machine.running();
+    }
+
+    List<NodeRun> nodes() {
+        return world.machines.stream().map(this::node).filter(Objects::nonNull).toList();
     }
 
     static Map<RowKey, Long> rows(NodeRun process) {
-        return rows(process, "orders", "outbox", "leases");
+        return rows(process, TABLES);
     }
 
     static Map<RowKey, Long> rows(NodeRun process, String... tables) {
@@ -122,7 +138,7 @@ final class OperatorOracle implements Invariant {
     }
 
     void acknowledged(Machine machine, WriteResult result, RowKey key, long value) {
-        Write write = new Write(key, value, machine, result.actorId(), result.version());
+        Write write = new Write(key, value, world.time.now(), machine, result.actorId(), result.version());
         world.log.note(write.toString());
         writes.add(write);
         owedBy(machine).add(write);
@@ -137,70 +153,71 @@ final class OperatorOracle implements Invariant {
 
     /** Adds what a node holds now to the debt of its volume. */
     void observe(NodeRun process) {
-        Map<ActorId, NodeStatus.Versions> versions = process.node().status().versions();
+        NodeStatus status = process.node().status();
+        status.warnings().stream()
+                .flatMap(warning -> LEFT_OUT_FILE.matcher(warning).results())
+                .map(match -> status.database().resolveSibling(match.group()))
+                .filter(savedFiles::add)
+                .forEach(this::readSaved);
+        Map<ActorId, NodeStatus.Versions> versions = status.versions();
         Map<RowKey, Long> rows = rows(process);
         writes.stream()
                 .filter(write -> write.isIn(versions) || rows.getOrDefault(write.key(), -1L) == write.value())
                 .forEach(owedBy(process.machine())::add);
     }
 
-    void wiped(Machine machine) {
-        owed.remove(machine);
-        shared.remove(machine);
+    private void readSaved(Path file) {
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement statement = connection.createStatement()) {
+            for (String table : TABLES) {
+                if (connection.getMetaData().getTables(null, null, table, null).next()) {
+                    ResultSet rows = statement.executeQuery("SELECT id, coalesce(n, -1) FROM " + table);
+                    while (rows.next()) {
+                        saved.merge(new RowKey(table, rows.getLong(1)), rows.getLong(2), Math::max);
+                    }
+                }
+            }
+        } catch (SQLException e) {
+            throw new AssertionError("cannot read " + file, e);
+        }
     }
 
-    void restored(Machine machine, Collection<Write> backup) {
-        owedBy(machine).addAll(backup);
-        shared.add(machine);
+    /** @param backup the writes of the backup that replaces the database; null if it is empty now */
+    void replaced(Machine machine, @Nullable Collection<Write> backup) {
+        owed.put(machine, new LinkedHashSet<>(Objects.requireNonNullElse(backup, List.of())));
+        contacts.volumeChanged(machine, named, backup != null);
     }
 
-    void networkChanged() {
-        lastChange = world.time.now();
-    }
-
-    void excuse(Excuse excuse, String what) {
-        world.log.note("excused: " + excuse + " " + what);
-        excuses.merge(excuse, 1, Integer::sum);
+    void excuse(Excuse excuse, RowKey key) {
+        if (excuses.computeIfAbsent(excuse, none -> new HashSet<>()).add(key)) {
+            world.log.note("excused: " + excuse + " " + key);
+        }
     }
 
     @Override
     public void started(NodeRun process) {
-        Run run = new Run();
-        run.leases = rows(process, "leases");
-        run.lastContact = world.time.now();
-        runs.put(process.machine(), run);
-        lastChange = world.time.now();
+        if (process == node(process.machine())) {
+            leases.put(process.machine(), rows(process, "leases"));
+        }
     }
 
     @Override
     public void stopping(NodeRun process) {
-        observe(process);
-    }
-
-    @Override
-    public void delivered(Delivery delivery) {
-        Machine to = world.machineAt(delivery.to());
-        Run run = runs.get(to);
-        if (run != null && !delivery.from().equals(delivery.to())) {
-            run.lastContact = world.time.now();
-            run.hasHadContact = true;
-            shared.add(to);
+        if (process == node(process.machine())) {
+            observe(process);
         }
     }
 
     @Override
     public void committed(NodeRun process) {
-        Run run = runs.get(process.machine());
-        if (run == null) {
-            return;
+        if (process == node(process.machine())) {
+            Map<RowKey, Long> after = rows(process, "leases");
+            Objects.requireNonNull(leases.put(process.machine(), after)).forEach((lease, end) -> {
+                if (!after.containsKey(lease) && hasDeleted(process, lease)) {
+                    expired(process, lease, end);
+                }
+            });
         }
-        Map<RowKey, Long> before = run.leases;
-        run.leases = rows(process, "leases");
-        before.forEach((lease, end) -> {
-            if (!run.leases.containsKey(lease) && hasDeleted(process, lease)) {
-                expired(process.machine(), run, lease, end);
-            }
-        });
     }
 
     private static boolean hasDeleted(NodeRun process, RowKey key) {
@@ -212,36 +229,51 @@ final class OperatorOracle implements Invariant {
     }
 
     /** Judges the deletion of a lease, which no application makes. */
-    private void expired(Machine machine, Run run, RowKey lease, long end) {
-        String what = machine + " has deleted " + lease + ", which it knew to end at " + end + ", at " + now();
+    private void expired(NodeRun process, RowKey lease, long end) {
+        String what =
+                process.machine() + " has deleted " + lease + ", which it knew to end at " + end + ", at " + now();
         world.log.note(what);
-        world.running().forEach(this::observe);
-        List<Machine> renewed = world.machines.stream()
-                .filter(holder ->
-                        owedBy(holder).stream().anyMatch(write -> write.key().equals(lease) && write.value() > now()))
-                .toList();
+        nodes().forEach(this::observe);
         removed.add(lease);
+        List<Machine> renewed = owing(write -> write.key().equals(lease) && write.value() > now());
         if (renewed.isEmpty()) {
             return;
         }
-        long silence = world.time.now() - run.lastContact;
-        boolean isAlone = !shared.contains(machine)
-                || silence >= world.membership.retention().toNanos() - RECENT;
-        if (isAlone) {
-            excuse(Excuse.CLUSTER_OF_ONE, what);
+        if (contacts.isClusterOfOne(process)) {
+            excuse(Excuse.CLUSTER_OF_ONE, lease);
         } else if (end > now()) {
             findings.add(Check.NOT_EXPIRED_EARLY, what);
-        } else if (run.hasHadContact && silence < RECENT && renewed.stream().noneMatch(at -> reaches(machine, at))) {
-            excuse(Excuse.RENEWAL_OUT_OF_REACH, what);
+        } else if (contacts.isInClusterWithout(process, renewed)) {
+            excuse(Excuse.RENEWAL_OUT_OF_REACH, lease);
         } else {
             findings.add(Check.RENEWAL_KEPT, what + ", but " + renewed + " had a renewal");
         }
     }
 
-    private boolean reaches(Machine from, Machine to) {
-        return to.running() != null
-                && !world.links.apply(from.address, to.address).cut()
-                && world.time.now() - lastChange >= RECENT;
+    /** Judges a scheduled backup that displaces older ones, of a node whose schema fits all rows. */
+    void displacesBackups(NodeRun process) {
+        Map<RowKey, Long> rows = rows(process);
+        allOwed()
+                .filter(write -> write.at() < world.time.now() - Contacts.RECENT && !removed.contains(write.key()))
+                .filter(write -> rows.getOrDefault(write.key(), -1L) < write.value() && !isSaved(write))
+                .forEach(write -> {
+                    if (contacts.isClusterOfOne(process)
+                            || contacts.isInClusterWithout(process, owing(write::equals))) {
+                        excuse(Excuse.BACKUP_OUT_OF_REACH, write.key());
+                    } else {
+                        findings.add(Check.BACKUPS_KEPT, process.machine() + " deletes backups without " + write);
+                    }
+                });
+    }
+
+    private List<Machine> owing(Predicate<Write> wanted) {
+        return world.machines.stream()
+                .filter(machine -> owedBy(machine).stream().anyMatch(wanted))
+                .toList();
+    }
+
+    private boolean isSaved(Write write) {
+        return saved.getOrDefault(write.key(), -1L) >= write.value();
     }
 
     /** Checks a node that has become ready in a rollout against the rows that the cluster showed before. */
@@ -270,7 +302,12 @@ final class OperatorOracle implements Invariant {
             } else if (rows.containsKey(write.key())
                     ? rows.getOrDefault(write.key(), -1L) < write.value()
                     : !removed.contains(write.key())) {
-                findings.add(Check.NOTHING_LOST, process.machine() + " has " + rows.get(write.key()) + " for " + write);
+                if (isSaved(write)) {
+                    excuse(Excuse.LEFT_OUT_AND_SAVED, write.key());
+                } else {
+                    findings.add(
+                            Check.NOTHING_LOST, process.machine() + " has " + rows.get(write.key()) + " for " + write);
+                }
             }
         });
         rows.forEach((key, value) -> {
@@ -284,11 +321,9 @@ final class OperatorOracle implements Invariant {
         return writes.stream().filter(write -> owed.values().stream().anyMatch(debt -> debt.contains(write)));
     }
 
-    Map<Excuse, Integer> excuses() {
-        return excuses;
-    }
-
     String summary() {
-        return allOwed().count() + " of " + writes.size() + " writes owed, exceptions " + excuses;
+        Map<Excuse, Integer> rows = new EnumMap<>(Excuse.class);
+        excuses.forEach((excuse, keys) -> rows.put(excuse, keys.size()));
+        return allOwed().count() + " of " + writes.size() + " writes owed, exceptions " + rows;
     }
 }

@@ -1,9 +1,13 @@
 package dev.corrosion.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.MembershipOptions;
+import dev.corrosion.named.ExistingTables;
 import dev.corrosion.node.SimulatedNode;
 import dev.corrosion.simulation.FleetFindings.Check;
+import dev.corrosion.simulation.OperatorOracle.Excuse;
 import dev.corrosion.simulation.OperatorOracle.RowKey;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +18,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Run in which an operator does, by seed, what operators do on purpose. */
@@ -21,11 +27,14 @@ final class OperatorScenario {
 
     private static final Duration RETENTION = Duration.ofSeconds(8);
 
-    /** Time within which a healthy cluster deletes an expired row, also after a start. */
-    private static final Duration EXPIRY = Duration.ofSeconds(60);
+    /** Time within which a cluster deletes an expired row, or warns that it cannot. */
+    private static final Duration EXPIRY = Duration.ofSeconds(70);
 
     /** Time for which a rollout waits for a node. */
     private static final Duration ROLLOUT = Duration.ofSeconds(15);
+
+    private static final Pattern VOTES =
+            Pattern.compile("only (\\d+) of (\\d+)\\. If the others are lost for good, start new");
 
     private final Random random;
     private final World world;
@@ -75,8 +84,14 @@ final class OperatorScenario {
     }
 
     private void play() {
+        // Of five runs, two have the global database, two a named one, and one moves its tables.
+        int kind = random.nextInt(5);
+        cluster.oracle.named = kind < 2;
         deploy();
-        for (int left = 3 + random.nextInt(3); left > 0 && isSound(); left--) {
+        for (int left = 3 + random.nextInt(2); left > 0 && isSound(); left--) {
+            if (kind == 2 && left == 2) {
+                move();
+            }
             switch (random.nextInt(10)) {
                 case 0, 1, 2 -> scaleToZeroAndBack();
                 case 3 -> replace();
@@ -104,25 +119,38 @@ final class OperatorScenario {
         cluster.release = random.nextBoolean() ? Release.FIRST : Release.LENIENT;
         boolean waits = random.nextBoolean();
         machines.forEach(machine -> machine.waitForSync = waits ? Duration.ofSeconds(8) : null);
-        tell(machines.size() + " nodes, " + cluster.release + (cluster.firstHasSeeds ? "" : ", first without seeds")
-                + (waits ? ", wait for sync" : "") + ", members kept for " + world.membership.retention());
+        tell(machines.size() + " nodes, " + cluster.release + (cluster.oracle.named ? ", named" : "")
+                + (cluster.firstHasSeeds ? "" : ", first without seeds") + (waits ? ", wait for sync" : "")
+                + ", members kept for " + world.membership.retention());
         Machine first = machines.get(0);
         cluster.start(first);
-        cluster.awaitReady(first, ROLLOUT);
-        cluster.workload.lease(first.process(), 25);
-        cluster.workload.burst(first.process());
-        cluster.backUp(first.process());
+        if (cluster.oracle.named) {
+            maybeStartAgent();
+        }
+        assertThat(cluster.awaitReady(first, ROLLOUT))
+                .as("start of the first node")
+                .isTrue();
+        cluster.workload.lease(cluster.node(first), 25);
+        cluster.workload.burst(cluster.node(first));
+        cluster.backUp(cluster.node(first));
         cluster.settle();
         write();
         work();
     }
 
+    private void maybeStartAgent() {
+        if (random.nextBoolean()) {
+            tell("agent");
+            cluster.startAgent();
+        }
+    }
+
     /** Applications write; sometimes a backup is made, or more than the retention of tombstones passes. */
     private void work() {
         write();
-        List<NodeRun> running = world.running();
+        List<NodeRun> running = cluster.oracle.nodes();
         if (!running.isEmpty() && random.nextInt(3) == 0) {
-            cluster.backUp(any(running));
+            cluster.backUpOnSchedule(any(running));
         }
         if (random.nextInt(4) == 0) {
             tell("retention passes");
@@ -131,11 +159,12 @@ final class OperatorScenario {
         }
     }
 
-    /** An application can also write before its node is ready. */
+    /** An application can also write before its global database is ready. */
     private void write() {
-        for (NodeRun process : world.running()) {
-            if (random.nextInt(5) < (OperatedCluster.isReady(process.machine()) ? 4 : 1)) {
-                cluster.workload.burst(process);
+        for (Machine machine : machines) {
+            int chance = cluster.isReady(machine) ? 4 : machine.running() == null || cluster.oracle.named ? 0 : 1;
+            if (random.nextInt(5) < chance) {
+                cluster.workload.burst(cluster.node(machine));
             }
         }
         cluster.pass(Duration.ofMillis(random.nextInt(4) == 0 ? 1 : 500));
@@ -162,8 +191,9 @@ final class OperatorScenario {
             tell("start " + machine);
             start(machine);
             work();
-            if (world.running().size() > 1 && world.running().size() < order.size() && random.nextBoolean()) {
-                cluster.awaitReady(replace(any(world.running()).machine()), ROLLOUT);
+            List<NodeRun> running = cluster.oracle.nodes();
+            if (running.size() > 1 && running.size() < order.size() && random.nextBoolean()) {
+                cluster.awaitReady(replace(any(running).machine(), random.nextBoolean()), ROLLOUT);
             }
         }
     }
@@ -179,6 +209,9 @@ final class OperatorScenario {
         if (blocked) {
             cluster.pass(Duration.ofSeconds(10));
             write();
+            if (cluster.oracle.node(machine) != null && random.nextBoolean()) {
+                cluster.backUpOnSchedule(cluster.node(machine));
+            }
             cluster.pass(Duration.ofSeconds(random.nextInt(6) == 0 ? 60 : 10));
             cluster.unblock();
         }
@@ -187,19 +220,20 @@ final class OperatorScenario {
         }
     }
 
+    /** Nodes that are replaced one by one in a healthy cluster do not stop expiry. */
     private void replace() {
+        if (!cluster.settle() || !checkExpiry(true)) {
+            return;
+        }
         boolean kill = random.nextInt(3) > 0;
         for (int i = 1 + random.nextInt(3); i > 0; i--) {
             cluster.awaitReady(replace(any(machines), kill), ROLLOUT);
+            cluster.pass(Duration.ofSeconds(5));
             write();
         }
         if (cluster.settle()) {
-            checkExpiry();
+            checkExpiry(false);
         }
-    }
-
-    private Machine replace(Machine machine) {
-        return replace(machine, random.nextBoolean());
     }
 
     private Machine replace(Machine machine, boolean kill) {
@@ -239,7 +273,7 @@ final class OperatorScenario {
         Machine wrong = any(machines);
         Duration skew = Duration.ofHours(random.nextInt(4) == 0 ? -2 : 2);
         tell("clock of " + wrong + " " + skew);
-        cluster.workload.lease(wrong.process(), 3600);
+        cluster.workload.lease(cluster.node(wrong), 3600);
         cluster.setClock(wrong, skew);
         cluster.pass(Duration.ofSeconds(15));
         List<Machine> restarted = shuffled();
@@ -265,12 +299,12 @@ final class OperatorScenario {
         tell("roll out " + next + (volumes ? "" : " on empty volumes"));
         cluster.firstHasSeeds |= !volumes; // as docs/operations.md demands
         if (next != Release.LENIENT && random.nextInt(3) == 0) {
-            cluster.workload.prepare(any(machines).process(), next);
+            cluster.workload.prepare(cluster.node(any(machines)), next);
             cluster.pass(Duration.ofSeconds(1));
         }
         for (Machine old : shuffled()) {
             cluster.pass(Duration.ofSeconds(1));
-            Map<RowKey, Long> before = OperatorOracle.rows(old.process());
+            Map<RowKey, Long> before = OperatorOracle.rows(cluster.node(old));
             cluster.stop(old, false);
             Machine machine = volumes ? old : cluster.replace(old, random.nextBoolean());
             Duration configured = machine.waitForSync;
@@ -278,55 +312,113 @@ final class OperatorScenario {
             boolean started = cluster.tryStart(machine, next);
             machine.waitForSync = configured;
             if (!started || !cluster.awaitReady(machine, ROLLOUT)) {
-                if (started && !OperatedCluster.hidesRows(machine)) {
-                    cluster.findings.add(
-                            Check.STARTS,
-                            machine + ": " + machine.process().node().unavailable());
+                if (started && !cluster.hidesRows(machine)) {
+                    cluster.findings.add(Check.STARTS, machine + ": " + cluster.advice(machine));
                 }
                 tell("rollout stops");
                 cluster.stop(machine, false);
                 cluster.start(machine);
                 return;
             }
-            cluster.oracle.checkReady(machine.process(), next, before);
+            cluster.oracle.checkReady(cluster.node(machine), next, before);
             write();
         }
         cluster.release = next;
     }
 
-    /** All nodes get the release that shows all rows, and keep their volumes. */
-    private void finish() {
+    /** Gives all nodes the release that shows all rows. They keep their volumes. */
+    private boolean loosen() {
         cluster.release = Release.LENIENT;
-        if (!isSound() || !cluster.settle()) {
-            return;
-        }
         for (Machine machine : machines) {
-            if (!machine.process().isOf(Release.LENIENT.schema)) {
+            if (machine.running() != null && !machine.process().isOf(Release.LENIENT.schema)) {
                 cluster.stop(machine, false);
                 cluster.start(machine);
                 cluster.awaitReady(machine, ROLLOUT);
             }
         }
+        return cluster.settle();
+    }
+
+    /** Moves the tables to a named database as docs/databases.md says, sometimes with an interruption. */
+    private void move() {
+        maybeStartAgent();
+        if (!loosen()) {
+            return;
+        }
+        tell("move");
+        List<Machine> order = shuffled();
+        for (Machine machine : order) {
+            cluster.workload.burst(cluster.node(machine));
+            cluster.pass(Duration.ofMillis(500));
+            cluster.stop(machine, false);
+        }
+        cluster.oracle.named = true;
+        cluster.existingTables = ExistingTables.MOVE;
+        cluster.backups.clear();
+        Collections.reverse(order);
+        order.forEach(cluster::start);
+        if (random.nextBoolean()) {
+            Machine killed = any(machines);
+            tell("kill " + killed + " when it has rows");
+            world.runUntil(
+                    () -> killed.runningNamed() != null
+                            && !OperatorOracle.rows(cluster.node(killed), "orders")
+                                    .isEmpty(),
+                    ROLLOUT);
+            cluster.stop(killed, true);
+        }
         if (cluster.settle()) {
+            cluster.existingTables = ExistingTables.IGNORE;
+            cluster.backUp(cluster.node(any(machines)));
+        }
+    }
+
+    private void finish() {
+        if (isSound() && loosen()) {
             world.plantedBug().agreed(world);
-            checkExpiry();
+            checkExpiry(true);
             cluster.settle();
         }
     }
 
-    private void checkExpiry() {
-        RowKey lease = cluster.workload.lease(any(machines).process(), 0);
+    /** @param mayLackMajority whether half of the members may have been lost at once */
+    private boolean checkExpiry(boolean mayLackMajority) {
+        RowKey lease = cluster.workload.lease(cluster.node(any(machines)), 0);
+        if (isDeletedSoon(lease)) {
+            return true;
+        }
+        Matcher votes = VOTES.matcher(warnings());
+        if (mayLackMajority && votes.find()) {
+            tell("more nodes");
+            cluster.oracle.excuse(Excuse.NO_MAJORITY, lease);
+            for (int i = 2 * Integer.parseInt(votes.group(1)); i <= Integer.parseInt(votes.group(2)); i++) {
+                machines.add(world.add());
+            }
+            if (cluster.settle() && isDeletedSoon(lease)) {
+                return true;
+            }
+        }
+        cluster.findings.add(Check.EXPIRED, lease + " stays: " + warnings());
+        return false;
+    }
+
+    private String warnings() {
+        return cluster.oracle.nodes().stream()
+                .map(process -> process.node().status().warnings())
+                .toList()
+                .toString();
+    }
+
+    private boolean isDeletedSoon(RowKey lease) {
         long end = world.time.now() + EXPIRY.toNanos();
         do {
             cluster.pass(Duration.ofSeconds(2));
-            if (world.running().stream()
+            if (cluster.oracle.nodes().stream()
                     .noneMatch(process -> OperatorOracle.rows(process, "leases").containsKey(lease))) {
-                return;
+                return true;
             }
         } while (world.time.now() < end);
-        cluster.findings.add(
-                Check.EXPIRED,
-                lease + " stays: " + world.running().get(0).node().status().warnings());
+        return false;
     }
 
     private void tell(String step) {

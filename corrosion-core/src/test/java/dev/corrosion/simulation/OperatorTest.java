@@ -2,9 +2,14 @@ package dev.corrosion.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Tier;
 import dev.corrosion.query.Seeds;
+import dev.corrosion.simulation.FleetFindings.Check;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(LogsDisabled.class)
 class OperatorTest {
 
+    /** Seeds that have found a fault. */
+    private static final long[] FAILED = {};
+
     private final Path directory;
 
     OperatorTest(@TempDir Path directory) {
@@ -24,7 +32,15 @@ class OperatorTest {
     }
 
     static LongStream fewSeeds() {
-        return Seeds.few("simulation", 2);
+        return Seeds.few("simulation", 6);
+    }
+
+    static LongStream manySeeds() {
+        return Seeds.few(
+                "simulation",
+                LongStream.concat(LongStream.rangeClosed(1, Tier.choose(10, 150)), LongStream.of(FAILED))
+                        .distinct()
+                        .toArray());
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -37,5 +53,30 @@ class OperatorTest {
                 .forEach((check, what) ->
                         System.out.println("operator: seed " + seed + " violates " + check + " " + what));
         assertThat(report.findings()).as("seed %d", seed).isEmpty();
+    }
+
+    @LongerAtNight
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("manySeeds")
+    void losesNothingWithManySeeds(long seed) {
+        losesNothing(seed);
+    }
+
+    @Test
+    @Tag("long")
+    void findsPlantedBugs() {
+        PlantedBug bugs = new PlantedBug() {
+            @Override
+            public void agreed(World world) {
+                world.write(
+                        world.machines.get(0),
+                        "INSERT OR IGNORE INTO outbox SELECT id, 0 FROM orders",
+                        "UPDATE orders SET n = -2",
+                        "DELETE FROM leases");
+            }
+        };
+
+        assertThat(OperatorScenario.run(7, directory, bugs, null).findings())
+                .containsKeys(Check.NOTHING_LOST, Check.NOTHING_INVENTED, Check.STAYS_DELETED, Check.NOT_EXPIRED_EARLY);
     }
 }

@@ -34,6 +34,7 @@ class SameHistoryTest {
     private static final List<DiscoverySelector> SCENARIOS = List.of(
             selectIteration(selectMethod(SimulationTest.class, "convergesDespiteFaults", "long"), 0, 2),
             selectIteration(selectMethod(FleetTest.class, "keepsItsGuarantees", "long"), 0),
+            selectIteration(selectMethod(OperatorTest.class, "losesNothing", "long"), 0),
             selectMethod(SubscriptionOracleTest.class, "matchesRepeatedQueries", Path.class.getName()),
             selectIteration(selectMethod(SharedWorkTest.class, "rollingRestartRepeatsNothing", "long"), 0),
             selectMethod(LeavingRowsTest.class, "rowsThatTheOwnerNeverSawAreDelivered"),
