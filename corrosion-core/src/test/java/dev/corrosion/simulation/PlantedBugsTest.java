@@ -330,11 +330,9 @@ class PlantedBugsTest {
                 new PlantedBug() {
                     @Override
                     public void healed(World world) {
-                        // All nodes hold all versions by then, so that only the data differs.
-                        world.time.in(
-                                Duration.ofSeconds(1),
-                                () -> corrupt(
-                                        world.running().get(0), "UPDATE account SET owner = 'zzz' WHERE id < 1000"));
+                        // All nodes hold all versions first, so that only the data differs.
+                        world.runUntil(new Agreement(world)::isReached, Scenario.CONVERGENCE);
+                        corrupt(world.running().get(0), "UPDATE account SET owner = 'zzz' WHERE id < 1000");
                         world.runUntil(() -> false, Duration.ofSeconds(30));
                     }
                 },
