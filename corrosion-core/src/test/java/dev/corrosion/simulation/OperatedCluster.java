@@ -202,6 +202,17 @@ final class OperatedCluster {
         contacts.networkChanged();
     }
 
+    /** Lets some machines reach only each other. */
+    void separate(List<Machine> part) {
+        for (Machine inside : part) {
+            world.machines.stream().filter(other -> !part.contains(other)).forEach(outside -> {
+                world.links.change(inside.address, outside.address, Link::broken);
+                world.links.change(outside.address, inside.address, Link::broken);
+            });
+        }
+        contacts.networkChanged();
+    }
+
     void unblock() {
         world.log.note("the network is open");
         world.links.heal();

@@ -159,6 +159,9 @@ final class OperatorOracle implements Invariant {
                 .map(match -> status.database().resolveSibling(match.group()))
                 .filter(savedFiles::add)
                 .forEach(this::readSaved);
+        if (status.counters().getOrDefault("corrosion.verify.rows.diverged", 0L) > 0) {
+            findings.add(Check.NO_DIVERGENCE, process.machine() + ": " + status.warnings());
+        }
         Map<ActorId, NodeStatus.Versions> versions = status.versions();
         Map<RowKey, Long> rows = rows(process);
         writes.stream()

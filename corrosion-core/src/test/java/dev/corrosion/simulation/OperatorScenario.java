@@ -60,7 +60,7 @@ final class OperatorScenario {
                 Duration.ZERO,
                 RETENTION,
                 Duration.ofSeconds(2),
-                Duration.ofSeconds(90),
+                Duration.ofSeconds(30),
                 random.nextInt(4) == 0 ? 10 : Long.MAX_VALUE - 1,
                 SimulatedNode.SNAPSHOT_BYTES,
                 0,
@@ -92,12 +92,13 @@ final class OperatorScenario {
             if (kind == 2 && left == 2) {
                 move();
             }
-            switch (random.nextInt(10)) {
+            switch (random.nextInt(12)) {
                 case 0, 1, 2 -> scaleToZeroAndBack();
                 case 3 -> replace();
                 case 4, 5 -> rollOut();
                 case 6, 7 -> restoreOne();
                 case 8 -> wrongClock();
+                case 9, 10 -> divide();
                 default -> restart();
             }
             work();
@@ -263,6 +264,28 @@ final class OperatorScenario {
         cluster.stop(machine, random.nextBoolean());
         work();
         start(machine);
+    }
+
+    /** A firewall divides the cluster for longer than members and tombstones are remembered, and both parts go on. */
+    private void divide() {
+        List<Machine> part = shuffled().subList(0, 1 + random.nextInt(machines.size() / 2));
+        tell("separate " + part);
+        cluster.separate(part);
+        write();
+        cluster.pass(Duration.ofSeconds(55));
+        for (Machine machine : shuffled()) {
+            if (random.nextBoolean()) {
+                tell("restart " + machine);
+                cluster.stop(machine, false);
+                cluster.start(machine);
+            }
+        }
+        for (int i = random.nextInt(3); i >= 0; i--) {
+            write();
+            cluster.pass(RETENTION.multipliedBy(2));
+        }
+        write();
+        cluster.unblock();
     }
 
     /** One clock is wrong while nodes restart. */
