@@ -275,8 +275,13 @@ final class OperatorOracle implements Invariant {
                 .toList();
     }
 
+    /** A row that was never updated can always be told from a deleted one, so saving it is not enough. */
     private boolean isSaved(Write write) {
-        return saved.getOrDefault(write.key(), -1L) >= write.value();
+        return saved.getOrDefault(write.key(), -1L) >= write.value()
+                && writes.stream()
+                                .filter(other -> other.key().equals(write.key()))
+                                .count()
+                        > 1;
     }
 
     /** Checks a node that has become ready in a rollout against the rows that the cluster showed before. */
