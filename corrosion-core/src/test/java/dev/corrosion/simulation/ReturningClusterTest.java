@@ -127,6 +127,28 @@ class ReturningClusterTest {
         assertSettlesWith("[old, 0]");
     }
 
+    /** The last holder has fetched what was left of the versions, so the stamps of its rows name updates. */
+    @Test
+    void cellThatWasWrittenOnceTellsTheInsertUnlessItFollowsAnUpdate() throws Exception {
+        String wider = "CREATE TABLE t (k TEXT PRIMARY KEY, v, w);";
+        awayTogether();
+        cluster.stop(c);
+        cluster.start(wider, b);
+        cluster.write(
+                b,
+                "INSERT INTO t VALUES ('new', 1, 1)",
+                "UPDATE t SET v = 2 WHERE k = 'new'",
+                "UPDATE t SET v = 5, w = 5 WHERE k = 'gone'");
+        cluster.start(wider, c);
+        assertThat(world.runUntil(() -> has(c, "new"), Scenario.CONVERGENCE)).isTrue();
+        cluster.stop(b);
+        b.wipe();
+        cluster.start(wider, a, b);
+
+        assertSettlesWith("[old, 0]", "[new, 2]");
+        assertThat(saved()).containsOnly("gone=5");
+    }
+
     @Test
     void rowsOfFormerIdentitySurvive() throws IOException {
         awayTogether();

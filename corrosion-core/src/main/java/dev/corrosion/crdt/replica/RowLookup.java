@@ -14,6 +14,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -39,7 +40,15 @@ public final class RowLookup implements AutoCloseable {
     public record Origin(ActorId actor, long version, String ts) {}
 
     /** Cell that has been written. */
-    public record Cell(@Nullable Object value, long colVersion, Origin origin) {}
+    public record Cell(@Nullable Object value, long colVersion, Origin origin, long seq) {
+
+        private boolean precedes(Cell other) {
+            return origin.actor().equals(other.origin.actor())
+                    && (origin.version() == other.origin.version()
+                            ? seq < other.seq
+                            : origin.version() < other.origin.version());
+        }
+    }
 
     /**
      * Latest life of a row.
@@ -83,7 +92,18 @@ public final class RowLookup implements AutoCloseable {
             readValues(known.clock().table(), key, written, life);
         }
         life = withParked(table, pk, life);
-        return new Found(life.cl, life.creation, life.writers, life.cells);
+        Origin creation = life.creation == null ? insert(life.cells.values()) : life.creation;
+        return new Found(life.cl, creation, life.writers, life.cells);
+    }
+
+    /** A cell that was written once is left of the insert, unless it follows an update: then its column was added later. */
+    private static @Nullable Origin insert(Collection<Cell> cells) {
+        return cells.stream()
+                .filter(cell -> cell.colVersion() == 1
+                        && cells.stream().noneMatch(other -> other.colVersion() > 1 && other.precedes(cell)))
+                .map(Cell::origin)
+                .findFirst()
+                .orElse(null);
     }
 
     /**
@@ -126,14 +146,15 @@ public final class RowLookup implements AutoCloseable {
             throws SQLException {
         Map<Integer, Cell> written = new HashMap<>();
         String where = " r WHERE " + clock.isKey("r.");
-        try (ResultSet row = query("SELECT " + ACTOR + ", version, cl, n, cv, ts FROM " + clock.rows() + where, key)) {
+        try (ResultSet row =
+                query("SELECT " + ACTOR + ", version, cl, n, cv, ts, seq FROM " + clock.rows() + where, key)) {
             if (!row.next()) {
                 return written;
             }
             life.cl = row.getLong(3);
             int cells = row.getInt(4);
             if (row.getBytes(1) != null) {
-                Cell first = new Cell(null, row.getLong(5), origin(row));
+                Cell first = new Cell(null, row.getLong(5), origin(row), row.getLong(7));
                 IntStream.range(0, cells).forEach(id -> written.put(id, first));
                 life.writers.add(origin(row));
                 // Local updates leave this stamp alone, but a merge may put that of an update in its place.
@@ -142,12 +163,13 @@ public final class RowLookup implements AutoCloseable {
                 }
             }
         }
-        try (ResultSet row = query("SELECT " + ACTOR + ", version, col, cv, ts FROM " + clock.cells() + where, key)) {
+        try (ResultSet row =
+                query("SELECT " + ACTOR + ", version, col, cv, ts, seq FROM " + clock.cells() + where, key)) {
             while (row.next()) {
                 if (row.getInt(3) == ClockTables.SENTINEL) {
                     life.creation = origin(row);
                 } else {
-                    written.put(row.getInt(3), new Cell(null, row.getLong(4), origin(row)));
+                    written.put(row.getInt(3), new Cell(null, row.getLong(4), origin(row), row.getLong(6)));
                     life.writers.add(origin(row));
                 }
             }
@@ -172,7 +194,7 @@ public final class RowLookup implements AutoCloseable {
                     if (cell != null) {
                         life.cells.put(
                                 table.columns().get(i),
-                                new Cell(SqlValues.read(row, i + 1), cell.colVersion(), cell.origin()));
+                                new Cell(SqlValues.read(row, i + 1), cell.colVersion(), cell.origin(), cell.seq()));
                     }
                 }
             }
@@ -181,9 +203,8 @@ public final class RowLookup implements AutoCloseable {
 
     private Life withParked(String table, byte[] pk, Life inTable) throws SQLException {
         Life life = inTable;
-        boolean recorded = inTable.creation != null || !inTable.writers.isEmpty(); // a hidden row is not
         try (ResultSet row = query(
-                "SELECT " + ACTOR + ", version, cl, cid, cv, val, ts FROM " + DeferredChanges.TABLE
+                "SELECT " + ACTOR + ", version, cl, cid, cv, val, ts, seq FROM " + DeferredChanges.TABLE
                         + " r WHERE tbl = ? AND pk = ? ORDER BY cl, cid",
                 Arrays.asList(table, pk))) {
             while (row.next()) {
@@ -200,11 +221,8 @@ public final class RowLookup implements AutoCloseable {
                     life.writers.add(origin(row));
                     life.cells.merge(
                             row.getString(4),
-                            new Cell(SqlValues.read(row, 6), row.getLong(5), origin(row)),
+                            new Cell(SqlValues.read(row, 6), row.getLong(5), origin(row), row.getLong(8)),
                             (shown, parked) -> parked.colVersion() < shown.colVersion() ? shown : parked);
-                    if ((life != inTable || !recorded) && life.creation == null && row.getLong(5) == 1) {
-                        life.creation = origin(row);
-                    }
                 }
             }
         }
