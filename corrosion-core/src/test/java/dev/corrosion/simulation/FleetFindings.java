@@ -27,6 +27,8 @@ final class FleetFindings {
         NOT_EXPIRED_EARLY,
         EXPIRED,
         RENEWAL_KEPT,
+        BACKUPS_KEPT,
+        NO_DIVERGENCE,
         READY_WITH_ALL_ROWS,
         NOTHING_INVENTED
     }

@@ -7,11 +7,15 @@ import dev.corrosion.NodeMetric;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState.Phase;
+import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Tier;
 import dev.corrosion.node.SimulatedNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows that do not fit the table of a node (rules M16, L22). */
@@ -154,6 +159,7 @@ class HiddenRowsTest {
 
         assertThat(hidden(b)).isEqualTo(1);
         assertThat(cluster.tombstones(b)).isZero();
+        assertKeyIsTaken(b, "INSERT INTO orders (id) VALUES (2)"); // the collection has written the triggers anew
         assertThat(node(b).status().counters().get("corrosion.verify.rows")).isPositive();
 
         cluster.start(WIDE, b);
@@ -171,7 +177,7 @@ class HiddenRowsTest {
                 "INSERT OR IGNORE INTO orders VALUES ('1', 'a', 'new')",
                 "INSERT INTO orders VALUES (1, 'a', 'new') ON CONFLICT DO UPDATE SET note = 'a'",
                 "UPDATE orders SET id = 1")) {
-            assertThatThrownBy(() -> world.write(b, sql)).hasMessageContaining("a hidden row of orders has this key");
+            assertKeyIsTaken(b, sql);
         }
         cluster.write(b, "INSERT OR REPLACE INTO orders VALUES (1, 'a', 'new')");
 
@@ -212,6 +218,7 @@ class HiddenRowsTest {
         world.run(Duration.ofSeconds(5));
         assertThat(node(b).status().counters()).containsEntry("corrosion.snapshots.installed", 1L);
         assertHides(b, "orders hides 1 row");
+        assertKeyIsTaken(b, "INSERT INTO orders (id) VALUES (1)");
         cluster.stop(a);
         cluster.start(WIDE, c);
         world.run(Duration.ofSeconds(5));
@@ -241,6 +248,62 @@ class HiddenRowsTest {
         cluster.write(a, "UPDATE orders SET state = 'paid' WHERE id = 1", "DELETE FROM orders WHERE id = 2");
         assertThat(rows(b)).containsExactly("[1, one, paid]");
         assertHidesNothing(b);
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Tier.choose(4, 100));
+    }
+
+    @ParameterizedTest
+    @LongerAtNight
+    @MethodSource("seeds")
+    void showsExactlyTheRowsThatFitAfterRandomWrites(long seed) {
+        String loose = "CREATE TABLE t (k INTEGER PRIMARY KEY, x INT, y INT, z INT DEFAULT 0);";
+        String tight = "CREATE TABLE t (k INTEGER PRIMARY KEY, x INT CHECK (x < 7), y INT NOT NULL);";
+        cluster.start(loose, a, c);
+        cluster.start(tight, b);
+        Random random = new Random(seed);
+        for (int step = 0; step < 150; step++) {
+            Machine machine = world.machines.get(random.nextInt(3));
+            int k = random.nextInt(6);
+            int x = random.nextInt(machine == b ? 7 : 10);
+            String y = machine != b && random.nextInt(4) == 0 ? "NULL" : "" + random.nextInt(10);
+            switch (random.nextInt(12)) {
+                case 0, 1 ->
+                    world.write(machine, "INSERT OR REPLACE INTO t (k, x, y) VALUES (" + k + ", " + x + ", " + y + ")");
+                case 2, 3 -> world.write(machine, "UPDATE t SET x = " + x + " WHERE k = " + k);
+                case 4, 5 -> world.write(machine, "UPDATE t SET y = " + y + " WHERE k <= " + k);
+                case 6 -> world.write(a, "UPDATE t SET z = " + x + " WHERE k = " + k);
+                case 7 -> world.write(machine, "DELETE FROM t WHERE k = " + k);
+                case 8 -> world.cutOff(machine);
+                case 9 -> world.links.heal();
+                case 10 -> world.run(Duration.ofMillis(random.nextInt(1000)));
+                default -> {
+                    if (random.nextInt(4) == 0) {
+                        cluster.start(random.nextBoolean() ? loose : tight, b);
+                    }
+                }
+            }
+        }
+        cluster.start(tight, b);
+        world.links.heal();
+        world.run(Duration.ofSeconds(20));
+
+        List<Row> all = node(a).query("SELECT * FROM t");
+        List<Row> fitting = node(a).query("SELECT k, x, y FROM t WHERE x < 7 AND y IS NOT NULL");
+        assertThat(node(b).query("SELECT k, x, y FROM t")).isEqualTo(fitting);
+        assertThat(hidden(b)).isEqualTo(all.size() - fitting.size());
+
+        cluster.stop(a);
+        cluster.stop(c);
+        a.wipe();
+        cluster.start(loose, a);
+        world.run(Duration.ofSeconds(10));
+        assertThat(node(a).query("SELECT * FROM t")).isEqualTo(all);
+    }
+
+    private void assertKeyIsTaken(Machine machine, String sql) {
+        assertThatThrownBy(() -> world.write(machine, sql)).hasMessageContaining("a hidden row of orders has this key");
     }
 
     private static void assertUnfit(Machine machine) {
