@@ -87,11 +87,11 @@ public final class Merges {
             own.noteVersion();
         } catch (SQLException | IllegalArgumentException e) {
             writer.actors().forget();
+            if (e instanceof SQLException sql && !Merger.isFaultOfTheData(sql)) {
+                throw sql; // ends the transaction, which SQLite may have rolled back already
+            }
             prepared.get("ROLLBACK TO __corrosion_repair").execute();
             prepared.get("RELEASE __corrosion_repair").execute();
-            if (e instanceof SQLException sql && !Merger.isFaultOfTheData(sql)) {
-                throw sql;
-            }
             throw new MergeException("the table " + table + " rejects a row: " + e.getMessage(), e);
         } finally {
             local.merging(false);

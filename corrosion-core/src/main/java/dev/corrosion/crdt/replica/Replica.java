@@ -3,6 +3,7 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.PreparedStatements;
 import java.io.IOException;
@@ -108,19 +109,16 @@ public final class Replica implements ConnectionSetup {
         local.register(connection);
         try (Statement statement = connection.createStatement()) {
             statement.execute("BEGIN IMMEDIATE");
-            boolean done = false;
             try {
                 InternalTables.prepare(connection);
                 own.identify(connection, keepIdentity, offline);
                 catalog.load(connection, own.number());
                 ChangesView.create(connection, catalog.current());
                 statement.execute("COMMIT");
-                done = true;
-            } finally {
-                if (!done) {
-                    statement.execute("ROLLBACK");
-                    versions.close(false);
-                }
+            } catch (Throwable e) {
+                PlainSql.rollBackAfter(connection, e);
+                versions.close(false);
+                throw e;
             }
         } catch (IOException e) {
             throw new CorrosionException(

@@ -177,23 +177,21 @@ final class SnapshotDatabase implements AutoCloseable {
             throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("BEGIN IMMEDIATE");
-            boolean done = false;
+            T result;
             try {
-                T result = body.run(connection);
+                result = body.run(connection);
                 statement.execute("COMMIT");
-                done = true;
+            } catch (Throwable e) {
+                PlainSql.rollBackAfter(connection, e);
                 if (replica != null) {
-                    replica.committed();
+                    replica.rolledBack();
                 }
-                return result;
-            } finally {
-                if (!done) {
-                    statement.execute("ROLLBACK");
-                    if (replica != null) {
-                        replica.rolledBack();
-                    }
-                }
+                throw e;
             }
+            if (replica != null) {
+                replica.committed();
+            }
+            return result;
         }
     }
 

@@ -109,4 +109,16 @@ public final class PlainSql {
         }
         return statement;
     }
+
+    /**
+     * Rolls back after a failure, without hiding it. After some errors, such as a full disk, SQLite has rolled back by itself and
+     * refuses to do so again.
+     */
+    public static void rollBackAfter(Connection connection, Throwable failure) {
+        try {
+            execute(connection, "ROLLBACK");
+        } catch (SQLException e) {
+            failure.addSuppressed(e);
+        }
+    }
 }

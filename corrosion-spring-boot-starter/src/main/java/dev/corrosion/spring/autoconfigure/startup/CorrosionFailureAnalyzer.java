@@ -46,6 +46,14 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
                 .filter(CorrosionException.class::isInstance)
                 .map(CorrosionException.class::cast)
                 .findFirst();
+        if (known.isPresent() && causes.stream().anyMatch(OpeningFailure::isFullDisk)) {
+            return new FailureAnalysis(
+                    "Corrosion cannot write, because the disk is full: "
+                            + known.get().getMessage(),
+                    "Free space on the volume of corrosion.node.data-directory, or enlarge it, and start again. Keep the files of the"
+                            + " database, also the one that ends in -wal.",
+                    known.get());
+        }
         if (known.orElse(null) instanceof NamedDatabaseException named) {
             return new FailureAnalysis(named.problem(), named.action(), named);
         }

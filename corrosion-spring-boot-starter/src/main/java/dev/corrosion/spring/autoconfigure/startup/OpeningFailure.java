@@ -29,6 +29,12 @@ final class OpeningFailure {
 
     private OpeningFailure() {}
 
+    /** SQLite and the operating system tell a full disk only by text, as does the node if SQLite reports an I/O error for it. */
+    static boolean isFullDisk(Throwable cause) {
+        String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
+        return message.contains("disk is full") || message.contains("no space left") || message.contains("disk quota");
+    }
+
     /** For certificates the causes are examined first, since one such as an expiry is more specific. */
     static Optional<String> action(List<Throwable> causes) {
         Optional<Reason> reason = causes.stream()
