@@ -107,12 +107,14 @@ final class PosixFileGuard implements FileGuard {
     }
 
     private void work(Listener listener) {
-        try {
-            while (!closed.await(INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
-                check(listener);
+        while (closed.getCount() > 0) {
+            try {
+                if (!closed.await(INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
+                    check(listener);
+                }
+            } catch (InterruptedException e) {
+                log.debug("Ignoring an interrupt of the thread that monitors {}, which ends by stop()", file, e);
             }
-        } catch (InterruptedException e) {
-            log.error("Unexpected interrupt: the files of {} are no longer monitored; restart the node", file, e);
         }
     }
 

@@ -74,12 +74,15 @@ final class Watchdog implements AutoCloseable {
     }
 
     private void work() {
-        try {
-            while (awaitCheck()) {
+        while (true) {
+            try {
+                if (!awaitCheck()) {
+                    return;
+                }
                 checkAll();
+            } catch (InterruptedException e) {
+                log.debug("Ignoring an interrupt of the watchdog, which ends by close()", e);
             }
-        } catch (InterruptedException e) {
-            log.error("Unexpected interrupt: timeouts of reads and writes are no longer enforced; restart the node", e);
         }
     }
 

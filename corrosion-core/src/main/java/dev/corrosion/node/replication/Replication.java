@@ -188,7 +188,7 @@ public final class Replication {
         @Override
         public void databaseOutdated() {
             writer.refuse(RestoredDatabase.PROBLEM);
-            RestoredDatabase.found(context.database(), context.replica().own());
+            RestoredDatabase.found(context);
         }
     }
 

@@ -2,7 +2,8 @@ package dev.corrosion.node.replication;
 
 import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.ledger.Ledger;
-import dev.corrosion.store.Database;
+import dev.corrosion.node.runtime.DiskProbe;
+import dev.corrosion.node.runtime.NodeContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,16 +23,26 @@ public final class RestoredDatabase {
     private RestoredDatabase() {}
 
     /** Logs the problem and prepares a new identity for the next start. */
-    public static void found(Database database, OwnActor own) {
+    public static void found(NodeContext context) {
         log.error(PROBLEM);
-        database.writeInternal(connection -> {
+        prepareIdentity(context);
+    }
+
+    private static void prepareIdentity(NodeContext context) {
+        OwnActor own = context.replica().own();
+        context.database()
+                .writeInternal(connection -> {
                     own.renewIdentityAtNextOpen(connection);
                     // Versions written since the start have numbers that other nodes use for different ones.
                     Ledger.adopt(connection, own.id(), own.versionAtOpen());
                     return true;
                 })
                 .exceptionally(failure -> {
-                    log.error("Failed to prepare the new identity", failure);
+                    log.error(
+                            "Failed to prepare the new identity; retrying in {}: {}",
+                            DiskProbe.INTERVAL,
+                            failure.toString());
+                    context.loop().schedule(DiskProbe.INTERVAL, () -> prepareIdentity(context));
                     return false;
                 });
     }

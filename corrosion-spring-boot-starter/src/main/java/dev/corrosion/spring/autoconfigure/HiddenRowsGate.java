@@ -83,8 +83,12 @@ final class HiddenRowsGate implements ApplicationRunner, ApplicationListener<Con
                 availability == null ? !refusing : availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC;
         if (!following.isDisposed() && (fit ? refusing : accepting)) {
             refusing = !fit;
-            AvailabilityChangeEvent.publish(
-                    context, fit ? ReadinessState.ACCEPTING_TRAFFIC : ReadinessState.REFUSING_TRAFFIC);
+            try {
+                AvailabilityChangeEvent.publish(
+                        context, fit ? ReadinessState.ACCEPTING_TRAFFIC : ReadinessState.REFUSING_TRAFFIC);
+            } catch (RuntimeException e) { // it would end the subscription, and with it all later changes
+                log.warn("A listener failed to handle a change of readiness", e);
+            }
         }
     }
 
