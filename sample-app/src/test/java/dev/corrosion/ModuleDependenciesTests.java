@@ -99,6 +99,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.spring.internal",
                             "dev.corrosion.discovery",
                             "dev.corrosion.discovery.autoconfigure",
+                            "dev.corrosion.discovery.catalog.NodeRows",
                             "dev.corrosion.discovery.catalog.SnapshotMap",
                             "dev.corrosion.spring")),
             Map.entry(

@@ -91,7 +91,8 @@ final class ActivityReport {
                                         + failure),
                         () -> load.diskError()
                                 .ifPresent(trouble -> database.add(
-                                        "the last write failed; it is retried" + " every few seconds: " + trouble)));
+                                        "a write has failed, so this node misses the changes of others; it tries again every few seconds: "
+                                                + trouble)));
         if (parts.replication().applier().ownHeadElsewhere() > 0) {
             database.add(RestoredDatabase.PROBLEM);
         }

@@ -25,6 +25,7 @@ import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.replica.Replica;
+import dev.corrosion.internal.ClusterExit;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.jdbc.DataSources;
@@ -55,6 +56,7 @@ import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.verify.Verifier;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.schema.SchemaMigration;
+import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.Statements;
 import dev.corrosion.subscription.Subscriptions;
@@ -83,7 +85,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
 /** A running node: creates its components in the order of their dependencies, connects them, and closes them in reverse order. */
-final class CorrosionNode implements Corrosion, WriteSubmitter {
+final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionNode.class);
 
@@ -210,7 +212,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
                         "writer of the database",
                         context.database().writerActivity()),
                 context.counters().stalls);
-        this.disk = new DiskProbe(context.host(), context.database(), membership::writeSelf);
+        this.disk = new DiskProbe(context.host(), context.database());
         this.dataSources = new DataSources(
                 context.database(),
                 replication.writer()::writeAlone,
@@ -343,6 +345,9 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
     @Override
     public List<Row> query(Statement statement) {
         requireOpen();
+        if (MemberQueries.is(statement)) {
+            return membership.rows().query(statement);
+        }
         replication.beforeRead();
         return context.database().read(connection -> Statements.query(connection, statement));
     }
@@ -381,7 +386,13 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
 
     @Override
     public Flux<List<Row>> live(Statement statement) {
-        return subscriptions.live(statement);
+        if (!MemberQueries.is(statement)) {
+            return subscriptions.live(statement);
+        }
+        return Flux.defer(() -> {
+            requireOpen();
+            return membership.rows().live(statement, context.host().subscribers());
+        });
     }
 
     @Override
@@ -467,13 +478,26 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
         dataSources.close();
         try {
             awaitLastWrite();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException e) {
+            log.warn("Failed to ask whether a member has the last write of this node: {}", e.toString());
+        }
+        leaveCluster();
+        release();
+    }
+
+    @Override
+    public boolean leaveCluster() {
+        try {
             leave().get(LEAVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             log.warn("Failed to tell the other members that this node leaves: {}", e.toString());
         }
-        release();
+        return false;
     }
 
     /**
@@ -518,6 +542,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter {
         readers.shutdownNow();
         context.transport().close();
         context.loop().close();
+        membership.rows().close();
         subscriptions.close();
         context.database().close();
         antiEntropy.deleteFiles();

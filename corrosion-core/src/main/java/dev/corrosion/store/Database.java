@@ -147,6 +147,9 @@ public interface Database extends AutoCloseable {
     /** Returns the failure that ended the writer thread. Nothing can be written until the file is opened again. */
     Optional<Throwable> writerFailure();
 
+    /** Returns {@link DatabaseLoad#diskError}, without asking the file system. */
+    Optional<String> diskError();
+
     /** Returns sizes and queue lengths. Does not block. */
     DatabaseLoad load();
 

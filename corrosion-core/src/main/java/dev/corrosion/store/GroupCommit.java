@@ -5,12 +5,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteConnection;
 
 /**
  * Runs tasks in SQLite transactions. Local tasks that wait together share a transaction, since its COMMIT takes longer
@@ -35,6 +35,7 @@ final class GroupCommit {
     private final ConnectionSetup setup;
     private final WriteQueue queue;
     private final FileGuard files;
+    private final DiskState disk;
     private final Transaction transaction;
 
     /**
@@ -49,10 +50,17 @@ final class GroupCommit {
     private final List<Failed> failed = new ArrayList<>();
     private @Nullable PendingWrite<?> current;
 
-    /** Why the last write failed, if the disk was full or read-only; read by any thread. */
-    private volatile @Nullable String diskError;
+    /** Rows that the connection had changed when the open transaction began. */
+    private long changesBefore;
 
-    GroupCommit(Connection connection, ConnectionSetup setup, WriteQueue queue, FileGuard files, Lock commitLock) {
+    GroupCommit(
+            Connection connection,
+            ConnectionSetup setup,
+            WriteQueue queue,
+            FileGuard files,
+            Lock commitLock,
+            DiskState disk) {
+        this.disk = disk;
         this.connection = connection;
         this.setup = setup;
         this.queue = queue;
@@ -126,11 +134,6 @@ final class GroupCommit {
         reportResults();
     }
 
-    /** Returns why the last write failed, if the disk was full or read-only. Any thread. */
-    Optional<String> diskError() {
-        return Optional.ofNullable(diskError);
-    }
-
     /** Returns the tasks that were taken from the queue and have no result yet. */
     List<PendingWrite<?>> unreported() {
         List<PendingWrite<?>> writes = new ArrayList<>(completed);
@@ -149,6 +152,7 @@ final class GroupCommit {
                 transaction.createSavepoint();
                 setup.savepointCreated();
             } else {
+                changesBefore = totalChanges();
                 transaction.begin();
             }
             write.run(connection, shares);
@@ -226,11 +230,17 @@ final class GroupCommit {
             }
             return;
         }
+        if (disk.error().isPresent() && totalChanges() != changesBefore) {
+            disk.written();
+        }
         reportResults();
     }
 
+    private long totalChanges() throws SQLException {
+        return ((SQLiteConnection) connection).getDatabase().total_changes();
+    }
+
     private void reportResults() {
-        diskError = null;
         try {
             files.committed(connection);
             setup.committed();
@@ -266,10 +276,7 @@ final class GroupCommit {
     private void reportFailures() {
         for (Failed one : failed) {
             Throwable reason = one.reason();
-            SQLException refusal = SqlErrors.diskRefusal(reason);
-            if (refusal != null) {
-                diskError = SqlErrors.explain(refusal);
-            }
+            disk.failed(reason);
             one.write()
                     .fail(reason instanceof SQLException e ? new CorrosionException(SqlErrors.explain(e), e) : reason);
         }

@@ -58,7 +58,7 @@ final class SqliteDatabase implements Database {
         this.readers = new ReaderPool(file, files, watchdog, commits);
         Checkpointer checkpoints =
                 new Checkpointer(connection, wal(file), readers, files, copies, () -> whenDurable(() -> {}));
-        this.writer = new WriterThread(connection, setup, watchdog, checkpoints, files, commits);
+        this.writer = new WriterThread(connection, setup, watchdog, checkpoints, files, commits, new DiskState(file));
         this.flusher = wal == null ? null : new WalFlusher(wal, writer::end);
         files.start(new FileGuard.Listener() {
             @Override
@@ -263,6 +263,11 @@ final class SqliteDatabase implements Database {
     public Optional<Throwable> writerFailure() {
         Optional<Throwable> failure = writer.failure();
         return failure.isPresent() || flusher == null ? failure : flusher.failure();
+    }
+
+    @Override
+    public Optional<String> diskError() {
+        return writer.diskError();
     }
 
     @Override

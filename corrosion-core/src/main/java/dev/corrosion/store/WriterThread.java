@@ -25,6 +25,7 @@ final class WriterThread implements AutoCloseable {
     private final Checkpointer checkpoints;
     private final WriteQueue queue = new WriteQueue();
     private final GroupCommit commits;
+    private final DiskState disk;
     private final ThreadActivity activity = new ThreadActivity();
     private final Thread thread;
 
@@ -45,12 +46,14 @@ final class WriterThread implements AutoCloseable {
             Watchdog watchdog,
             Checkpointer checkpoints,
             FileGuard files,
-            Lock commitLock) {
+            Lock commitLock,
+            DiskState disk) {
         this.connection = connection;
         this.setup = setup;
         this.watchdog = watchdog;
         this.checkpoints = checkpoints;
-        this.commits = new GroupCommit(connection, setup, queue, files, commitLock);
+        this.commits = new GroupCommit(connection, setup, queue, files, commitLock, disk);
+        this.disk = disk;
         this.thread = Threads.daemon("corrosion-writer", this::work);
         thread.start();
     }
@@ -112,7 +115,11 @@ final class WriterThread implements AutoCloseable {
                 queue.waiting(WriteLane.APPLY),
                 queue.waiting(WriteLane.MAINTENANCE),
                 WriteLane.MAINTENANCE.maxWaiting,
-                commits.diskError());
+                disk.error());
+    }
+
+    Optional<String> diskError() {
+        return disk.error();
     }
 
     /** Returns the failure that ended the thread prematurely. */

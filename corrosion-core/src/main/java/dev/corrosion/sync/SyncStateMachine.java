@@ -57,6 +57,7 @@ public final class SyncStateMachine {
      * @param snapshot the progress of a snapshot that is being fetched or installed
      * @param preparing why clients must be refused although the data is here
      * @param hidden the rows of its own tables that the node hides, with the remedy
+     * @param unwritable why writes fail, until one succeeds
      */
     public record Facts(
             InitialSync.Facts sync,
@@ -64,7 +65,8 @@ public final class SyncStateMachine {
             List<String> seeds,
             Optional<String> snapshot,
             Optional<String> preparing,
-            Optional<String> hidden) {}
+            Optional<String> hidden,
+            Optional<String> unwritable) {}
 
     private record Transition(Phase to, BooleanSupplier condition, Supplier<String> reason) {}
 
@@ -78,13 +80,18 @@ public final class SyncStateMachine {
             new Transition(Phase.PREPARING, () -> preparing().isPresent(), () -> preparing()
                     .orElse("")),
             new Transition(Phase.UNFIT, this::isUnfit, () -> hidden().orElse("")),
+            new Transition(
+                    Phase.UNWRITABLE,
+                    () -> !canWrite(),
+                    () -> "this node cannot write, so it misses the changes of others: "
+                            + unwritable().orElse("")),
             new Transition(Phase.STANDALONE, this::isStandalone, () -> ""),
             new Transition(Phase.CURRENT, this::isCurrent, () -> ""),
             new Transition(Phase.ISOLATED, this::isSynced, this::missingEvidence),
             new Transition(Phase.UNCONNECTED, this::isUnconnected, this::missingEvidence),
             new Transition(Phase.STALE, () -> true, this::missingEvidence));
 
-    /** Begins anew whenever the node regains the majority. */
+    /** Begins anew whenever the node regains the majority, or can write again. */
     private InitialSync catchUp;
 
     private Facts facts;
@@ -168,7 +175,7 @@ public final class SyncStateMachine {
     public void update(Facts known, long now) {
         facts = known;
         initial.update(facts.sync(), now);
-        if (quorum.hasMajority()) {
+        if (canCatchUp()) {
             catchUp.update(facts.sync(), now);
         } else {
             catchUp = new InitialSync(InitialSync.Start.ALONE, null, now);
@@ -204,6 +211,18 @@ public final class SyncStateMachine {
 
     private Optional<String> hidden() {
         return facts.hidden();
+    }
+
+    private Optional<String> unwritable() {
+        return facts.unwritable();
+    }
+
+    private boolean canWrite() {
+        return unwritable().isEmpty();
+    }
+
+    private boolean canCatchUp() {
+        return quorum.hasMajority() && canWrite();
     }
 
     private boolean isStandalone() {
@@ -283,14 +302,12 @@ public final class SyncStateMachine {
 
     /** Returns whether only another comparison can bring the node further. */
     public boolean needsComparison() {
-        return !initial.isCopying() && !catchUp.isCopying() && (isJoining() || (quorum.hasMajority() && !isCurrent()));
+        return !initial.isCopying() && !catchUp.isCopying() && (isJoining() || (canCatchUp() && !isCurrent()));
     }
 
     /** Returns whether the state may change at any moment without an event. */
     public boolean isChanging() {
-        return isJoining()
-                || (!isSynced() && !facts.sync().members().isEmpty())
-                || (quorum.hasMajority() && !isCurrent());
+        return isJoining() || (!isSynced() && !facts.sync().members().isEmpty()) || (canCatchUp() && !isCurrent());
     }
 
     /**

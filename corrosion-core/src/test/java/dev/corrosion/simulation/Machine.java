@@ -44,6 +44,9 @@ final class Machine {
     Duration flushTime = Duration.ofMillis(2);
     boolean diskFull;
 
+    /** If false, writes on a full disk fail as for a cause that the node does not know. */
+    boolean reportsDiskErrors = true;
+
     /** Schema with which its node starts. */
     String schema = World.SCHEMA;
 

@@ -197,6 +197,11 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
     }
 
     @Override
+    public boolean reportsDiskErrors() {
+        return machine.reportsDiskErrors;
+    }
+
+    @Override
     public void committed() {
         transactions++;
         if (!starting) {

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(LogsDisabled.class)
 class RowExpiryTest {
@@ -145,15 +147,17 @@ class RowExpiryTest {
         assertThat(warnings(c)).noneMatch(line -> line.contains("expired"));
     }
 
-    @Test
-    void nodeThatIsBehindDoesNotDeleteWhatOthersHaveRenewed() {
+    @ParameterizedTest
+    @CsvSource({"true, cannot write", "false, lacks transactions"})
+    void nodeThatIsBehindDoesNotDeleteWhatOthersHaveRenewed(boolean knowsOfDisk, String reason) {
         cluster.start(SCHEMA, a, b, c);
         put(a, "x", 3);
         world.run(Duration.ofSeconds(1));
         c.diskFull = true;
+        c.reportsDiskErrors = knowsOfDisk;
         put(a, "x", 3600);
         world.run(LONG_ENOUGH);
-        assertThat(warnings(c)).anyMatch(line -> line.contains("are not deleted: this node lacks transactions"));
+        assertThat(warnings(c)).anyMatch(line -> line.contains("are not deleted: this node " + reason));
 
         c.diskFull = false;
         cluster.healAndAgree();

@@ -73,6 +73,9 @@ class FailureTest {
             assertThat(test.database.load().diskError()).get().asString().contains("make room on the disk");
 
             limitPages(test, 100_000);
+            assertThat(test.database.load().diskError())
+                    .as("after a commit that wrote nothing")
+                    .isPresent();
             test.database.write(FailureTest::writeLarge).join();
             assertThat(test.database.load().diskError()).isEmpty();
         }
@@ -102,8 +105,13 @@ class FailureTest {
                 assertThat(test.database.writerFailure()).isEmpty();
                 assertThat(count(test)).isEqualTo(acknowledged.size()).isPositive();
 
+                // The failed write has left room in the WAL for a small one.
+                test.database.write(test.insert(1)).exceptionally(full -> 0).join();
+                assertThat(test.database.load().diskError()).isPresent();
+
                 Files.delete(ballast);
                 write(test, 1_000_000);
+                assertThat(test.database.load().diskError()).isEmpty();
                 acknowledged.add(1_000_000);
             }
             try (TestDatabase test = new TestDatabase(file)) {

@@ -32,6 +32,11 @@ public final class SimulatedDatabase implements Database {
         /** Returns whether the disk is full. */
         boolean isDiskFull();
 
+        /** Returns whether a full disk becomes the {@link Database#diskError}. */
+        default boolean reportsDiskErrors() {
+            return true;
+        }
+
         /** Called after each commit and the update of state in memory. */
         void committed();
 
@@ -59,6 +64,7 @@ public final class SimulatedDatabase implements Database {
     private long rows;
 
     private boolean closed;
+    private Optional<String> diskError = Optional.empty();
 
     private SimulatedDatabase(Path file, Host host, ConnectionSetup setup) throws SQLException {
         this.file = file;
@@ -108,7 +114,12 @@ public final class SimulatedDatabase implements Database {
 
     @Override
     public DatabaseLoad load() {
-        return new DatabaseLoad(0, walBytes(), 0, 0, 0, 0, 0, 0, Optional.empty());
+        return new DatabaseLoad(0, walBytes(), 0, 0, 0, 0, 0, 0, diskError);
+    }
+
+    @Override
+    public Optional<String> diskError() {
+        return diskError;
     }
 
     @Override
@@ -152,7 +163,9 @@ public final class SimulatedDatabase implements Database {
         try {
             transaction.begin();
             result = task.run(connection);
-            if (host.isDiskFull()) {
+            boolean full = host.isDiskFull();
+            diskError = full && host.reportsDiskErrors() ? Optional.of("the disk is full") : Optional.empty();
+            if (full) {
                 throw new SQLException("[SQLITE_FULL] (database or disk is full)", null, SqlErrors.FULL);
             }
             transaction.commit();

@@ -5,7 +5,9 @@ import dev.corrosion.Internal;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.SyncState;
 import dev.corrosion.discovery.catalog.NodeAvailability;
+import dev.corrosion.sql.MemberQueries;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +35,7 @@ import reactor.core.scheduler.Schedulers;
  *
  * <p>An agent refuses applications until it has the data of the cluster. It deletes nothing meanwhile, and their time begins
  * afterwards. Only it knows when that is, so others leave to it the applications of an agent that it has replaced.
+ * A node that cannot write misses the changes of others, so its times begin anew afterwards, too.
  *
  * <p>Otherwise only the present node with the lowest ID deletes rows; concurrent deletion by two nodes would be harmless. Rows of
  * {@link Standing#KEPT} nodes are deleted after 6 hours at the earliest, because this node cannot tell whether it or
@@ -103,12 +106,12 @@ public final class AbsentNodeReaper implements AutoCloseable {
 
     /** Runs one check; called by the timer. */
     synchronized void check() {
-        if (corrosion.unavailable().isPresent()) {
+        if (corrosion.unavailable().isPresent() || corrosion.syncState().phase() == SyncState.Phase.UNWRITABLE) {
             availableSince = null;
             absentSince.clear();
             return;
         }
-        NodeAvailability nodes = NodeAvailability.of(corrosion.query(Statement.of(NodeAvailability.QUERY)));
+        NodeAvailability nodes = NodeAvailability.of(corrosion.query(MemberQueries.STATES));
         Set<String> absent = nodesWithRows();
         absent.removeIf(node -> isPresent(node, nodes));
         absentSince.keySet().retainAll(absent);

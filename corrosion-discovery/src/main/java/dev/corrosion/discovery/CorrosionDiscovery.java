@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
 import dev.corrosion.Row;
+import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.spring.LiveStreams;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
@@ -138,7 +140,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
      */
     public List<CorrosionServiceInstance> instances(InstanceQuery query) {
         awaitCatalog();
-        return parse(corrosion.query(query.statement(options.namespace())));
+        return parse(withoutStopped(corrosion.query(query.statement(options.namespace()))));
     }
 
     /**
@@ -162,11 +164,14 @@ public final class CorrosionDiscovery implements AutoCloseable {
      * rejects the query. Completes when the application starts to stop. A slow subscriber skips to the latest result.
      */
     public Flux<List<CorrosionServiceInstance>> watch(InstanceQuery query) {
-        return liveStreams.untilStop(corrosion
-                .live(query.statement(options.namespace()))
-                .delaySubscription(catalogs.asFlux())
+        Flux<List<Row>> results =
+                corrosion.live(query.statement(options.namespace())).delaySubscription(catalogs.asFlux());
+        Flux<Boolean> changes = catalogs.asFlux().map(changed -> true).onBackpressureLatest();
+        return liveStreams.untilStop(Flux.combineLatest(results, changes, (rows, changed) -> rows)
                 .onBackpressureLatest()
                 .publishOn(Schedulers.boundedElastic(), 1)
+                .map(this::withoutStopped)
+                .distinctUntilChanged()
                 .map(CorrosionDiscovery::parse)
                 .distinctUntilChanged());
     }
@@ -235,6 +240,12 @@ public final class CorrosionDiscovery implements AutoCloseable {
         return steps(snapshots(scheduler), base);
     }
 
+    /** Returns whether a service that the catalogue lacks may be said not to exist: not on a node that may be cut off since its start. */
+    @Internal
+    public boolean isConclusive() {
+        return source.unconnected().isConclusive();
+    }
+
     InstanceIndex catalog() {
         return catalog;
     }
@@ -281,6 +292,24 @@ public final class CorrosionDiscovery implements AutoCloseable {
         return snapshots
                 .scan(new CatalogChange(base, List.of()), CatalogChange::to)
                 .filter(step -> !step.changes().isEmpty());
+    }
+
+    /** The views have the stored members, which are out of date while the node cannot write. */
+    private List<Row> withoutStopped(List<Row> rows) {
+        Map<String, Catalog.Node> nodes =
+                Objects.requireNonNullElse(source.latest(), Catalog.EMPTY).nodes();
+        return rows.stream().filter(row -> !hasStopped(row.asMap(), nodes)).toList();
+    }
+
+    /** Instances that other processes have registered with a node may outlive it. */
+    private static boolean hasStopped(Map<String, @Nullable Object> row, Map<String, Catalog.Node> nodes) {
+        Catalog.Node node = nodes.get(String.valueOf(row.get("node_id")));
+        if (node == null || !"".equals(row.get("source")) || "OUT".equals(row.get("standing"))) {
+            return false;
+        }
+        return node.standing() == Standing.OUT
+                || (row.get("node_started") instanceof Long started
+                        && started < node.row().getLong("started_at"));
     }
 
     /** Maps the result of an {@link InstanceQuery} to instances, in the order of the rows. */

@@ -23,6 +23,11 @@ public record SyncState(Phase phase, boolean synced, boolean copying, String rea
          * that the rows or the schema can be corrected through it.
          */
         UNFIT,
+        /**
+         * It cannot write, as on a full disk, so it misses the changes of others. It is not ready, but answers with the data that it
+         * has.
+         */
+        UNWRITABLE,
         /** It has seed nodes and has never reached one. It answers, but only has its own writes. */
         UNCONNECTED,
         /** It answers with the data of an earlier run or of a backup, and has not caught up with a member since. */
@@ -65,7 +70,9 @@ public record SyncState(Phase phase, boolean synced, boolean copying, String rea
 
     /** Returns whether a rollout may go on, and the node may get traffic. */
     public boolean isReady() {
-        return phase != Phase.UNFIT && unavailable().isEmpty();
+        return phase != Phase.UNFIT
+                && phase != Phase.UNWRITABLE
+                && unavailable().isEmpty();
     }
 
     /** See {@link Corrosion#unavailable}. */

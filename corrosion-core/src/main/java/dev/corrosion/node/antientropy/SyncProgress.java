@@ -198,7 +198,10 @@ public final class SyncProgress {
                 context.replica().hidden().tables().stream()
                         .filter(table -> !table.tolerated())
                         .map(HiddenTable::describe)
-                        .reduce((one, other) -> one + "; " + other));
+                        .reduce((one, other) -> one + "; " + other),
+                context.database()
+                        .diskError()
+                        .or(() -> context.database().writerFailure().map(Throwable::toString)));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the next decision tries again
@@ -218,7 +221,7 @@ public final class SyncProgress {
         }
     }
 
-    /** Clients wait for this write, too: it follows that of the members, without which no service is callable. */
+    /** Clients wait for this write, too: it follows that of the members, without which the views have no callable service. */
     @SuppressWarnings("FutureReturnValueIgnored") // a mark that stays only makes the next start wait for a peer
     private void clearMark() {
         marked = false;

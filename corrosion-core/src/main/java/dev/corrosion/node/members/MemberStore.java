@@ -54,7 +54,7 @@ public final class MemberStore {
      * Inserts or updates a member.
      *
      * @param software version that the member runs; null if unknown
-     * @param since time in milliseconds, stored as the time of the last state change
+     * @param since time of the last state change, in milliseconds
      */
     static void put(Connection connection, MemberRecord member, @Nullable String software, long since)
             throws SQLException {
@@ -63,7 +63,7 @@ public final class MemberStore {
                 + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ? || ?) ON CONFLICT DO UPDATE SET name = excluded.name,"
                 + " region = excluded.region, host = excluded.host, port = excluded.port, state = excluded.state,"
                 + " incarnation = excluded.incarnation, started_at = excluded.started_at,"
-                + " since = CAST(iif(state = excluded.state, since, excluded.since) AS INTEGER) || ?")) {
+                + " since = excluded.since")) {
             insert.setString(1, member.id().toString());
             insert.setString(2, member.name());
             insert.setString(3, member.region());
@@ -74,7 +74,6 @@ public final class MemberStore {
             insert.setLong(8, member.startedAt());
             insert.setLong(9, since);
             insert.setString(10, run);
-            insert.setString(11, run);
             insert.executeUpdate();
         }
     }

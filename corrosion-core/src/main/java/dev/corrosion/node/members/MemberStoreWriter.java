@@ -3,10 +3,13 @@ package dev.corrosion.node.members;
 import dev.corrosion.ActorId;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.Statements;
 import dev.corrosion.store.WriteTask;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -15,12 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes membership changes to the {@link MemberStore}. One transaction is in progress at a time; changes that arrive
- * meanwhile are collected for the next one, one entry per member. Event loop only.
+ * Applies membership changes to the {@link MemberRows}, and writes them to the {@link MemberStore}. One transaction is in progress
+ * at a time; changes that arrive meanwhile are collected for the next one, one entry per member. A failed transaction is repeated.
+ * Event loop only.
  */
 public final class MemberStoreWriter {
 
     private static final Logger log = LoggerFactory.getLogger(MemberStoreWriter.class);
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     /** Member to be stored; empty if it is to be deleted. */
     private record Entry(
@@ -29,30 +35,41 @@ public final class MemberStoreWriter {
     private final EventLoop loop;
     private final Database database;
     private final Runnable changed;
+    private final MemberRows rows;
     private Map<ActorId, Entry> waiting = new LinkedHashMap<>();
     private boolean writing;
+    private boolean failing;
 
     /** @param changed called on the writer thread after each commit */
     public MemberStoreWriter(EventLoop loop, Database database, Runnable changed) {
         this.loop = loop;
         this.database = database;
         this.changed = changed;
+        this.rows = new MemberRows(database.read(connection -> Statements.query(connection, MemberQueries.DETAILS)));
+    }
+
+    /** Any thread. */
+    MemberRows rows() {
+        return rows;
     }
 
     /**
      * @param software version that the member runs; null if unknown
-     * @param since time in milliseconds
+     * @param now time in milliseconds
      */
-    void put(MemberRecord member, @Nullable String software, long since) {
-        waiting.put(member.id(), new Entry(Optional.of(member), software, since));
+    void put(MemberRecord member, @Nullable String software, long now) {
+        waiting.put(member.id(), new Entry(Optional.of(member), software, rows.put(member, now)));
     }
 
     void remove(ActorId id) {
+        rows.remove(id);
         waiting.put(id, new Entry(Optional.empty(), null, 0));
     }
 
     /** Writes the collected changes, now or after the transaction in progress. */
+    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
     void flush() {
+        rows.publish();
         if (writing || waiting.isEmpty()) {
             return;
         }
@@ -60,14 +77,26 @@ public final class MemberStoreWriter {
         waiting = new LinkedHashMap<>();
         writing = true;
         database.writeInternal(new Store(batch))
-                .whenComplete((stored, failure) -> loop.execute(this::written))
-                .exceptionally(failure -> {
-                    log.warn("Failed to store the list of members: {}", failure.toString());
-                    return false;
-                });
+                .whenComplete((stored, failure) -> loop.execute(() -> {
+                    if (failure == null) {
+                        failing = false;
+                        writeNext();
+                    } else {
+                        retry(batch, failure);
+                    }
+                }));
     }
 
-    private void written() {
+    private void retry(Map<ActorId, Entry> batch, Throwable failure) {
+        if (!failing) {
+            log.warn("Failed to store the list of members; retrying every second: {}", failure.toString());
+        }
+        failing = true;
+        batch.forEach(waiting::putIfAbsent);
+        loop.schedule(RETRY_DELAY, this::writeNext);
+    }
+
+    private void writeNext() {
         writing = false;
         flush();
     }

@@ -283,6 +283,11 @@ public final class Membership implements MemberView {
         return published.asFlux().onBackpressureLatest().publishOn(subscribers, 1);
     }
 
+    /** Returns all members including this node, as the view {@code corrosion_members} has them. */
+    public MemberRows rows() {
+        return journal.rows();
+    }
+
     /** Returns the warnings about unreachable members. Any thread, except for the callbacks on the event loop. */
     public ConnectivityWarnings connectivity() {
         return connectivity;
@@ -427,7 +432,7 @@ public final class Membership implements MemberView {
     private void selfChanged(MemberRecord after) {
         MemberRecord before = self;
         self = after;
-        writeSelf(after);
+        journal.put(after, Software.current().version(), clock.millis());
         if (!before.region().equals(after.region())) {
             log.info("This node belongs to region {}, according to its round-trip times", after.region());
             untold.add(new SwimEffect.MemberChanged(before, after));
@@ -495,18 +500,6 @@ public final class Membership implements MemberView {
             case DOWN -> counters.down.increment();
             case LEFT -> counters.left.increment();
         }
-    }
-
-    /** Writes this node's own record, to find out whether the disk works. Any thread. */
-    public void writeSelf() {
-        loop.execute(() -> {
-            writeSelf(self);
-            journal.flush();
-        });
-    }
-
-    private void writeSelf(MemberRecord record) {
-        journal.put(record, Software.current().version(), clock.millis());
     }
 
     /** Looks up the seed nodes and joins through them. Any thread. */

@@ -1,6 +1,9 @@
 package dev.corrosion.node.runtime;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.Database;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 
 /** Writes periodically while the disk fails: otherwise nobody might write, and the recovery would go unnoticed. */
@@ -10,17 +13,21 @@ public final class DiskProbe implements AutoCloseable {
 
     private final Runnable stop;
 
-    /**
-     * Starts the probe.
-     *
-     * @param write writes anything; does not block
-     */
-    public DiskProbe(Host host, Database database, Runnable write) {
+    /** Starts the probe. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the database records the outcome
+    public DiskProbe(Host host, Database database) {
         this.stop = host.every("disk", INTERVAL, () -> {
-            if (database.load().diskError().isPresent()) {
-                write.run();
+            if (database.diskError().isPresent()) {
+                database.maintain(DiskProbe::write);
             }
         });
+    }
+
+    /** Needs new pages, and leaves the rows as they were. SQLite would not write a value that is unchanged. */
+    private static boolean write(Connection connection) throws SQLException {
+        PlainSql.execute(connection, "REPLACE INTO __corrosion_meta VALUES ('probe', zeroblob(32768))");
+        PlainSql.execute(connection, "DELETE FROM __corrosion_meta WHERE name = 'probe'");
+        return true;
     }
 
     @Override

@@ -82,7 +82,7 @@ class MemberStoreTest {
         MemberStore.createTable(connection);
         MemberStore.createTable(connection);
         requireRow(Member.State.ALIVE, FIRST_START + 1, null);
-        put(Member.State.ALIVE, FIRST_START, "1.2.0 beta", FIRST_START + 9);
+        put(Member.State.ALIVE, FIRST_START, "1.2.0 beta", FIRST_START + 1);
         requireRow(Member.State.ALIVE, FIRST_START + 1, "1.2.0 beta");
         put(Member.State.DOWN, FIRST_START, "1.2.0 beta", FIRST_START + 20);
         requireRow(Member.State.DOWN, FIRST_START + 20, "1.2.0 beta");

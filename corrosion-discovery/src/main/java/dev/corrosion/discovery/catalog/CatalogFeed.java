@@ -2,11 +2,14 @@ package dev.corrosion.discovery.catalog;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
+import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.sql.MemberQueries;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,7 +21,7 @@ import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /**
- * Reads the catalogue from the database and follows its changes: instances and members. One query has the instances
+ * Reads the catalogue and follows its changes: instances from the database, and members from the memory of the node. One query has the instances
  * with their checks, so that none is callable between the arrival of its row and that of its critical check.
  */
 final class CatalogFeed {
@@ -41,14 +44,9 @@ final class CatalogFeed {
             + " FILTER (WHERE c.check_id IS NOT NULL) AS checks"
             + " FROM services s LEFT JOIN checks c ON c.instance_id = s.instance_id GROUP BY s.instance_id";
 
-    private static final String MEMBERS_WITH_MACHINES =
-            "SELECT c.id, c.state, c.started_at, c.since, c.name, c.host, c.port, " + Columns.NODE
-                    + " FROM corrosion_members c LEFT JOIN machines m ON m.node_id = c.id";
-
     private final Corrosion corrosion;
     private final @Nullable String namespace;
     private final Statement services;
-    private final Statement members;
     private final AtomicLong revisions = new AtomicLong();
 
     /** @param versions for some actors, a version up to which the snapshot has all of their transactions */
@@ -59,7 +57,6 @@ final class CatalogFeed {
         this.corrosion = corrosion;
         this.namespace = namespace;
         this.services = namespace == null ? Statement.of(COMPLETE) : Statement.of(OF_NAMESPACE, namespace);
-        this.members = Statement.of(namespace == null ? MEMBERS_WITH_MACHINES : NodeAvailability.QUERY);
     }
 
     /** Each group is one instance. With columns outside of an aggregate, the whole query would run after each change. */
@@ -85,7 +82,7 @@ final class CatalogFeed {
     /** Reads the current catalogue. Blocks while SQLite runs the queries. */
     Catalog read() {
         CatalogBuilder builder = builder();
-        builder.applyMembers(corrosion.query(members));
+        builder.applyMembers(hasAllNamespaces() ? NodeRows.read(corrosion) : corrosion.query(MemberQueries.STATES));
         builder.applyServices(RowChanges.ofCompleteResult(corrosion.query(services)));
         return Objects.requireNonNull(builder.build());
     }
@@ -102,13 +99,16 @@ final class CatalogFeed {
                     onFailure.accept(nodeStopped);
                     return Flux.empty();
                 })
-                .repeatWhen(
-                        ends -> ends.concatMap(end -> corrosion.live(members).take(1)))
+                .repeatWhen(ends -> ends.concatMap(end -> members().take(1)))
                 .retryWhen(Retry.backoff(Long.MAX_VALUE, MIN_RETRY_DELAY)
                         .maxBackoff(MAX_RETRY_DELAY)
                         .transientErrors(true)
                         .scheduler(Schedulers.boundedElastic()) // a retry reads the database
                         .doBeforeRetry(retry -> onFailure.accept(retry.failure())));
+    }
+
+    private Flux<List<Row>> members() {
+        return hasAllNamespaces() ? NodeRows.live(corrosion) : corrosion.live(MemberQueries.STATES);
     }
 
     /** One pair of subscriptions. */
@@ -119,7 +119,7 @@ final class CatalogFeed {
 
         Flux<Update> updates() {
             Flux<Runnable> instances = RowChanges.subscribe(corrosion, services).map(step -> () -> apply(step));
-            Flux<Runnable> nodes = corrosion.live(members).map(rows -> () -> builder.applyMembers(rows));
+            Flux<Runnable> nodes = members().map(rows -> () -> builder.applyMembers(rows));
             // Live queries do not complete when the node stops.
             Flux<Runnable> rows = instances.concatWith(Flux.error(RowChanges.NodeStoppedException::new));
             return Flux.merge(rows, nodes).handle((change, out) -> {

@@ -3,11 +3,14 @@ package dev.corrosion.discovery.catalog;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
+import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +33,19 @@ public final class LiveCatalog implements AutoCloseable {
     /** Longer than the first node of a cluster looks for others by default. */
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final Duration LISTENER_RETRY_DELAY = Duration.ofSeconds(1);
+
     private static final Logger log = LoggerFactory.getLogger(LiveCatalog.class);
 
     private final Corrosion corrosion;
     private final CatalogFeed feed;
     private final List<Consumer<Catalog>> listeners = new CopyOnWriteArrayList<>();
     private final AppliedVersions applied = new AppliedVersions();
+    private final UnconnectedLookups unconnected = new UnconnectedLookups(SteadyClock.start());
+
+    /** Listeners that have failed, and get the latest snapshot again. */
+    private final Set<Consumer<Catalog>> behind = ConcurrentHashMap.newKeySet();
+
     private final Sinks.Empty<Void> loaded = Sinks.empty();
     private volatile Disposable subscription = Disposables.disposed();
     private volatile boolean closed = true;
@@ -44,6 +54,8 @@ public final class LiveCatalog implements AutoCloseable {
 
     /** Whether the catalogue has been read since the node was last unavailable. */
     private volatile boolean complete;
+
+    private volatile boolean writable = true;
 
     /** Whether the current failure has been logged as a warning. */
     private volatile boolean warned;
@@ -88,6 +100,10 @@ public final class LiveCatalog implements AutoCloseable {
         return corrosion
                 .syncStates()
                 .onErrorComplete() // of an agent, which refuses its clients itself
+                .doOnNext(state -> {
+                    unconnected.update(state);
+                    writable = state.phase() != SyncState.Phase.UNWRITABLE;
+                })
                 .map(state -> corrosion.unavailable().isEmpty());
     }
 
@@ -125,6 +141,16 @@ public final class LiveCatalog implements AutoCloseable {
             throw new OverloadedException(String.valueOf(problem.getMessage()));
         }
         return Objects.requireNonNull(catalog);
+    }
+
+    /** Returns the rules for lookups by HTTP and DNS while this node has not reached its cluster. */
+    public UnconnectedLookups unconnected() {
+        return unconnected;
+    }
+
+    /** Returns whether the snapshot follows the changes of other nodes, so that this node may change their rows because of it. */
+    public boolean followsCluster() {
+        return writable && problem() == null;
     }
 
     /** Returns why there is no complete snapshot, or why it is not being updated; null if all is well. */
@@ -214,6 +240,7 @@ public final class LiveCatalog implements AutoCloseable {
             log.info("The service catalogue is being updated again");
             warned = false;
         }
+        unconnected.update(update.catalog());
         synchronized (this) {
             catalog = update.catalog();
             failure = null;
@@ -225,11 +252,22 @@ public final class LiveCatalog implements AutoCloseable {
     }
 
     /** An exception would end the subscription for all. */
-    private static void tell(Consumer<Catalog> listener, Catalog now) {
+    private void tell(Consumer<Catalog> listener, Catalog now) {
         try {
             listener.accept(now);
         } catch (RuntimeException e) {
-            log.error("Failed to pass on a change of the service catalogue", e);
+            if (behind.add(listener)) {
+                log.error(
+                        "Failed to pass on a change of the service catalogue; retrying in {}", LISTENER_RETRY_DELAY, e);
+                Mono.delay(LISTENER_RETRY_DELAY, Schedulers.boundedElastic()).subscribe(tick -> tellAgain(listener));
+            }
+        }
+    }
+
+    private synchronized void tellAgain(Consumer<Catalog> listener) {
+        behind.remove(listener);
+        if (!closed && listeners.contains(listener)) {
+            tell(listener, Objects.requireNonNull(catalog));
         }
     }
 }

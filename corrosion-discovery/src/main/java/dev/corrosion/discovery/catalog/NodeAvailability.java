@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeAvailability(Map<String, Node> byId, Standing unknownNodes) {
 
-    public static final String QUERY = "SELECT id, state, started_at, since FROM corrosion_members";
-
     /**
      * Standing and start time of a node.
      *

@@ -70,6 +70,12 @@ final class Answers {
     private Answer encode(Lookup lookup, LookupMemory.Lease memory) {
         boolean ofAgent = lookup.scope().equals(Scope.AGENT);
         Catalog now = ofAgent ? Objects.requireNonNullElse(catalog.latest(), Catalog.EMPTY) : catalog.current();
+        if (lookup.scope().kind() == Scope.Kind.SERVICE) {
+            catalog.unconnected()
+                    .require(lookup.scope().namespace(), lookup.scope().service());
+        } else if (!ofAgent) {
+            catalog.unconnected().requireAny();
+        }
         Answer answer = new Answer(
                 lookup,
                 lookup.scope().revision(now),

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.consul;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.http.ApiException;
@@ -11,6 +12,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
@@ -120,6 +122,12 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
         this.agentReads = new AgentReadEndpoints(corrosion, registry, mapper);
         this.catalogReads = new CatalogReadEndpoints(mapper);
         this.queries = new BlockingQueries(catalog, answers, Clock.systemUTC());
+    }
+
+    @Internal
+    @Override
+    public Optional<String> problem() {
+        return Optional.ofNullable(catalog.problem()).map(Throwable::getMessage);
     }
 
     @Override

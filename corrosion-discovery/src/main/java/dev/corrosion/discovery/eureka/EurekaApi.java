@@ -85,18 +85,23 @@ public final class EurekaApi implements ApiExtension, SmartLifecycle {
         LeaseMonitor monitor = new LeaseMonitor(registry, listing, leases, namespace, !bridgeUrls.isEmpty());
         RepeatedTask monitoring = new RepeatedTask(
                 "check the leases of Eureka's API",
-                () -> catalog.problem() == null ? monitor.check(catalog.current(), used) : monitor.pause());
+                () -> catalog.followsCluster() ? monitor.check(catalog.current(), used) : monitor.pause());
         if (bridgeUrls.isEmpty()) {
             this.tasks = List.of(monitoring);
         } else {
             Bridge bridge = new Bridge(new EurekaServers(bridgeUrls), registry, listing, clock);
             this.tasks = List.of(monitoring, new RepeatedTask("exchange instances with Eureka", () -> {
-                if (catalog.problem() == null) {
+                if (catalog.followsCluster()) {
                     bridge.exchange(update(false));
                 }
                 return Bridge.INTERVAL;
             }));
         }
+    }
+
+    @Override
+    public Optional<String> problem() {
+        return Optional.ofNullable(catalog.problem()).map(Throwable::getMessage);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.corrosion.discovery.eureka;
 import dev.corrosion.Corrosion;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.SyncState;
+import dev.corrosion.discovery.catalog.UnconnectedLookups;
 import dev.corrosion.discovery.eureka.Registration.Origin;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -13,8 +14,8 @@ import java.time.InstantSource;
  */
 final class Readiness {
 
-    /** Time after which such a node accepts registrations, as the first one. A Eureka server without peers waits as long. */
-    static final Duration WAIT_FOR_CLUSTER = Duration.ofMinutes(5);
+    /** Time after which such a node accepts registrations, as the first one. */
+    static final Duration WAIT_FOR_CLUSTER = UnconnectedLookups.WAIT_FOR_CLUSTER;
 
     /** Time for which a node with the registry of an earlier run looks for a newer one. */
     static final Duration WAIT_FOR_SYNC = Duration.ofSeconds(5);
@@ -48,7 +49,7 @@ final class Readiness {
             return;
         }
         SyncState sync = corrosion.syncState();
-        if (sync.synced()) {
+        if (sync.synced() || sync.hasCaughtUp()) {
             settled = true;
         } else if (sync.copying()) {
             throw new OverloadedException("This node is copying the registry from other members");

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.prometheus;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import dev.corrosion.discovery.ServiceName;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.catalog.LookupMemory;
@@ -13,7 +14,9 @@ import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -30,7 +33,8 @@ public final class PrometheusTargets implements ApiExtension {
     private static final String HEALTHY = "healthy";
     private static final Set<String> PARAMETERS = Set.of(SERVICE, TAG, HEALTHY);
 
-    private final Supplier<CatalogSource> catalog;
+    private final Function<Set<String>, CatalogSource> catalog;
+    private final Supplier<Optional<String>> problem;
     private final String namespace;
 
     /**
@@ -39,19 +43,30 @@ public final class PrometheusTargets implements ApiExtension {
      * @param namespace namespace whose services are returned
      */
     public PrometheusTargets(Corrosion corrosion, String namespace) {
-        this.catalog = () -> new CatalogReader(corrosion);
+        this.catalog = services -> new CatalogReader(corrosion);
+        this.problem = Optional::empty;
         this.namespace = namespace;
     }
 
     /** For the auto-configuration, whose beans share one catalogue; not part of the API. */
     public PrometheusTargets(String namespace, LiveCatalog catalog) {
-        this.catalog = () -> {
+        this.catalog = services -> {
             if (catalog.latest() == null) {
                 catalog.whenLoaded().onErrorComplete().block();
             }
-            return new CatalogView(catalog.current());
+            CatalogView view = new CatalogView(catalog.current());
+            catalog.unconnected().requireAny();
+            services.forEach(service -> catalog.unconnected().require(namespace, service));
+            return view;
         };
+        this.problem = () -> Optional.ofNullable(catalog.problem()).map(Throwable::getMessage);
         this.namespace = namespace;
+    }
+
+    @Internal
+    @Override
+    public Optional<String> problem() {
+        return problem.get();
     }
 
     @Override
@@ -79,7 +94,7 @@ public final class PrometheusTargets implements ApiExtension {
                 instance -> (names.isEmpty() || names.contains(ServiceName.normalize(instance.service())))
                         && tags.stream().allMatch(tag -> hasTag(instance, tag))
                         && (!onlyHealthy || instance.chosen());
-        CatalogSource source = catalog.get();
+        CatalogSource source = catalog.apply(names);
         try (LookupMemory.Lease memory = LookupMemory.SHARED.lease()) {
             memory.reserveLarge();
             List<Instance> instances = source instanceof CatalogView view && !names.isEmpty()

@@ -4,6 +4,7 @@ import dev.corrosion.AcknowledgedWrite;
 import dev.corrosion.Acknowledgement;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
+import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
@@ -12,6 +13,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.internal.AddressText;
+import dev.corrosion.internal.ClusterExit;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -205,6 +207,17 @@ final class CatalogWriter {
     /** Returns whether rows can be written now. False if this application uses an agent and none answers. */
     boolean isConnected() {
         return client == null || client.connection().agent().isPresent();
+    }
+
+    /** Returns why the node refuses all writes, if it does. */
+    Optional<String> writeProblem() {
+        return impatient.status().activity().problems().getOrDefault(NodeActivity.Part.DATABASE, List.of()).stream()
+                .findFirst();
+    }
+
+    /** Takes all instances of the application's own node out without a write, if it is being closed. Returns whether it did. */
+    boolean leaveCluster() {
+        return corrosion instanceof ClusterExit node && node.leaveCluster();
     }
 
     /** Returns when the current run of this node started, in milliseconds since the epoch. */

@@ -68,7 +68,7 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
     /** Whether the application and its management server are registered. */
     private boolean complete;
 
-    /** Whether the last attempt to register failed. */
+    /** Whether the last attempt to register or deregister failed. */
     private boolean failing;
 
     private Mono<Long> shutdownDelay = Mono.empty();
@@ -250,8 +250,8 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
     }
 
     /**
-     * Never throws, since a failing database or callback must not prevent the shutdown. After a failure, closing the
-     * registry tries again.
+     * Never throws, since a failing database or callback must not prevent the shutdown. A failure is retried while
+     * the context runs, and when the registry is closed.
      */
     private void deregister(Duration timeout) {
         List<CorrosionRegistration> deregistered = registered;
@@ -260,16 +260,31 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
             health.stop();
         }
         forEach(deregistered, callbacks::beforeDeregister, callbacks::beforeDeregisterManagement);
+        removeRows(timeout);
+        forEach(deregistered, callbacks::afterDeregister, callbacks::afterDeregisterManagement);
+    }
+
+    private void removeRows(Duration timeout) {
         try {
             long startNanos = System.nanoTime();
-            DeregistrationResult result =
-                    registry.deregisterAll(deregistered, !rules.deregister() && !replaced, timeout);
+            DeregistrationResult result = registry.deregisterAll(registered, !rules.deregister() && !replaced, timeout);
             registered = List.of();
+            failing = false;
             shutdownDelay = startDelay(rules.remainingDelay(result, Duration.ofNanos(System.nanoTime() - startNanos)));
         } catch (RuntimeException e) {
-            log.warn("Failed to deregister {}; retrying when the registry is closed", registration, e);
+            if (!failing) {
+                log.warn("Failed to deregister {}; retrying every {}", registration, RegistrationRules.RETRY_DELAY, e);
+                failing = true;
+            }
+            Mono.delay(RegistrationRules.RETRY_DELAY, Schedulers.boundedElastic())
+                    .subscribe(tick -> removeRowsAgain(timeout));
         }
-        forEach(deregistered, callbacks::afterDeregister, callbacks::afterDeregisterManagement);
+    }
+
+    private synchronized void removeRowsAgain(Duration timeout) {
+        if (running && (!acceptsTraffic || replaced) && !registered.isEmpty()) {
+            removeRows(timeout);
+        }
     }
 
     /** Returns a delay that starts now, not on subscription. */

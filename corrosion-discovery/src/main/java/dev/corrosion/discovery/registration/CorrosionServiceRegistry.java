@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Sinks;
 
 /**
  * {@link ServiceRegistry} that writes to the replicated table {@code services}. All operations are local writes,
@@ -64,6 +65,9 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
 
     /** IDs of instances that were deregistered while no agent answered. */
     private final Set<String> removedLater = new HashSet<>();
+
+    /** Emits the ID of an instance whose status could not be written. */
+    private final Sinks.Many<String> unwritten = Sinks.many().multicast().directBestEffort();
 
     private @Nullable Disposable restorer;
     private volatile @Nullable LiveCatalog catalog;
@@ -191,6 +195,13 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
                 removeLater(ids);
                 return DeregistrationResult.NOT_REQUESTED;
             }
+            if (writer.leaveCluster()) {
+                log.warn(
+                        "Failed to deregister {}, so the node has left the cluster, which takes them out as well: {}",
+                        ids,
+                        e.getMessage());
+                return DeregistrationResult.NOT_REQUESTED;
+            }
             restoreEntries(removed);
             throw e;
         }
@@ -281,6 +292,9 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
      * {@link #deregister}. It takes precedence over the application's health and is kept while the application refuses
      * traffic, except that UP does not override a health of DOWN.
      *
+     * <p>While the node cannot write, as on a full disk, callers keep seeing the former status. The new one is published as soon
+     * as possible; until then the detail of {@link #getStatus} says so.
+     *
      * @throws IllegalArgumentException if the status is neither a {@link ServiceStatus} nor {@link #CANCEL_OVERRIDE}
      * @throws IllegalStateException if the instance is not registered
      */
@@ -300,6 +314,17 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         try {
             return entry == null ? Optional.empty() : write(id, entry);
         } catch (RuntimeException e) {
+            Optional<String> problem = writer.isConnected() ? writer.writeProblem() : Optional.empty();
+            if (problem.isPresent()) {
+                log.warn(
+                        "Callers do not see the status {} of {} until the node can write again. To take the instance out now, stop"
+                                + " the application. Cause: {}",
+                        status,
+                        id,
+                        problem.get());
+                unwritten.tryEmitNext(id);
+                return Optional.empty();
+            }
             if (before == null) {
                 overrides.remove(id);
             } else {
@@ -362,8 +387,16 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         status.put(
                 "status", entry == null ? "UNKNOWN" : entry.written().status().name());
         status.put("overriddenStatus", set == null ? "UNKNOWN" : set.name());
-        status.put("detail", entry == null ? "not registered" : entry.written().detail());
+        status.put("detail", entry == null ? "not registered" : detail(entry));
         return (T) status;
+    }
+
+    private String detail(Entry entry) {
+        ServiceStatus wanted =
+                effectiveReport(entry.registration(), entry.health()).status();
+        return wanted == entry.written().status()
+                ? entry.written().detail()
+                : wanted + " is not published yet, because the node cannot write; it is retried";
     }
 
     /**
@@ -418,7 +451,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
 
     /** Emits whenever {@link #restoreRows} may have rows to write. */
     Flux<?> rowChanges() {
-        return writer.changes();
+        return Flux.merge(unwritten.asFlux(), writer.changes());
     }
 
     /**

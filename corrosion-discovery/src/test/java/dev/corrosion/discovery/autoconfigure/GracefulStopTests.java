@@ -5,11 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
+import dev.corrosion.build.FailingDisk;
+import dev.corrosion.discovery.registration.CorrosionRegistration;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -24,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
@@ -107,6 +112,49 @@ class GracefulStopTests {
         app.completeRequest.countDown();
         assertThat(answer.join()).isEqualTo("done");
         assertThat(closed).succeedsWithin(DELAY.dividedBy(2));
+    }
+
+    @Tag("long")
+    @Test
+    void leavesTheClusterBeforeWebServerDrainsIfItCannotWrite() {
+        ConfigurableApplicationContext client =
+                run("client", WebApplicationType.NONE, "corrosion.discovery.register=false");
+        ConfigurableApplicationContext server =
+                run("server", WebApplicationType.SERVLET, "corrosion.discovery.deregister-delay=0");
+        DiscoveryClient discovery = client.getBean(DiscoveryClient.class);
+        await().until(() -> discovery.getInstances("orders").size() == 1);
+        server.getBean(App.class).beforeDraining =
+                () -> await().until(() -> discovery.getInstances("orders").isEmpty());
+        App app = server.getBean(App.class);
+        app.remoteDiscovery = discovery;
+
+        FailingDisk.fail(server.getBean(Corrosion.class));
+        server.close();
+
+        assertThat(app.instancesWhenDraining).isZero();
+    }
+
+    @Tag("long")
+    @Test
+    void publishesStatusAndRefusalOfTrafficOnceItCanWriteAgain() {
+        ConfigurableApplicationContext server = run("server", WebApplicationType.NONE, "corrosion.discovery.port=80");
+        Corrosion node = server.getBean(Corrosion.class);
+        CorrosionServiceRegistry registry = server.getBean(CorrosionServiceRegistry.class);
+        CorrosionRegistration registration = server.getBean(CorrosionRegistration.class);
+        Statement statuses = Statement.of("SELECT status FROM services");
+
+        FailingDisk.fail(node);
+        registry.setStatus(registration, "OUT_OF_SERVICE");
+        Map<String, String> status = registry.getStatus(registration);
+        assertThat(status).containsEntry("status", "UP").containsEntry("overriddenStatus", "OUT_OF_SERVICE");
+        assertThat(status.get("detail")).contains("OUT_OF_SERVICE is not published yet");
+        FailingDisk.repair(node);
+        await().until(() -> node.query(statuses).get(0).values().contains("OUT_OF_SERVICE"));
+
+        FailingDisk.fail(node);
+        AvailabilityChangeEvent.publish(server, ReadinessState.REFUSING_TRAFFIC);
+        FailingDisk.repair(node);
+        await().until(() -> node.query(statuses).isEmpty());
     }
 
     @Tag("long")
@@ -207,6 +255,7 @@ class GracefulStopTests {
         final CountDownLatch completeRequest = new CountDownLatch(1);
         volatile DiscoveryClient remoteDiscovery;
         volatile Integer instancesWhenDraining;
+        volatile Runnable beforeDraining = () -> {};
 
         @GetMapping("/slow")
         String slow() throws InterruptedException {
@@ -251,6 +300,7 @@ class GracefulStopTests {
                 @Override
                 public void stop() {
                     running = false;
+                    beforeDraining.run();
                     if (remoteDiscovery != null) {
                         instancesWhenDraining =
                                 remoteDiscovery.getInstances("orders").size();

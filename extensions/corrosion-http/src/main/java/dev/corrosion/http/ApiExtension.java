@@ -4,6 +4,7 @@ import dev.corrosion.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -64,6 +65,12 @@ public interface ApiExtension {
     @Internal
     default @Nullable Mono<ApiResponse> answerWithoutBlocking(Call call, Headers headers) {
         return answerWithoutBlocking(call);
+    }
+
+    /** Returns why this extension cannot give current answers, so that the node is neither ready nor healthy. Must not block. */
+    @Internal
+    default Optional<String> problem() {
+        return Optional.empty();
     }
 
     /** Headers of a request. */

@@ -2,6 +2,7 @@ package dev.corrosion.http;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
+import dev.corrosion.SyncState;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.internal.WriteSubmitter;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
@@ -40,6 +42,7 @@ final class ClientSessions implements AutoCloseable {
 
     private final SessionOperations operations;
     private final Map<UUID, ClientSession> sessions = new ConcurrentHashMap<>();
+    private final Semaphore waitingCleanups = new Semaphore(MAX_WAITING);
     private volatile boolean closed;
 
     ClientSessions(Corrosion corrosion, ReadAccess reading) {
@@ -80,14 +83,26 @@ final class ClientSessions implements AutoCloseable {
         return operations.execute(caller, operation);
     }
 
-    /** Executes what a client has left unless it has returned by then, and tries again if the database is busy. */
+    /** Executes what a client has left unless it has returned by then, and tries again if the database is busy or cannot be written. */
     void executeLeft(UUID client, Duration delay, Statement... statements) {
         Mono<?> write = Mono.defer(() -> sessions.containsKey(client)
                         ? Mono.empty()
                         : writersFor(List.of(statements)).call(() -> corrosion.write(statements)))
-                .retryWhen(Retry.backoff(CLEANUP_ATTEMPTS, CLEANUP_DELAY));
+                .retryWhen(Retry.backoff(CLEANUP_ATTEMPTS, CLEANUP_DELAY).doBeforeRetryAsync(retry -> whenWritable()));
         (delay.isZero() ? write : Mono.delay(delay).filter(tick -> !closed).flatMap(tick -> write))
                 .subscribe(done -> {}, e -> log.warn("Failed to clean up after a client that is gone", e));
+    }
+
+    /** A full disk may outlast all attempts, so they wait for it. */
+    private Mono<Void> whenWritable() {
+        if (!waitingCleanups.tryAcquire()) {
+            return Mono.empty();
+        }
+        return corrosion
+                .syncStates()
+                .any(state -> state.phase() != SyncState.Phase.UNWRITABLE)
+                .doFinally(signal -> waitingCleanups.release())
+                .then();
     }
 
     @Override

@@ -9,6 +9,8 @@ import dev.corrosion.client.diagnosis.Finding;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.Scope;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import tools.jackson.core.JsonGenerator;
@@ -28,10 +30,12 @@ final class Health {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final Corrosion corrosion;
+    private final Supplier<Optional<String>> extensionProblem;
     private final Workers workers;
     private final Diagnosis diagnosis;
 
-    Health(Corrosion corrosion, Workers workers) {
+    Health(Corrosion corrosion, Supplier<Optional<String>> extensionProblem, Workers workers) {
+        this.extensionProblem = extensionProblem;
         this.corrosion = corrosion;
         this.workers = workers;
         this.diagnosis = Diagnosis.forHealth(corrosion);
@@ -79,7 +83,8 @@ final class Health {
         List<Finding> findings = caller.isLimited()
                 ? List.of(Finding.incomplete("token " + caller.name() + " is restricted to some tables"))
                 : diagnosis.findings(status);
-        String problems = String.join("; ", Diagnosis.problems(status));
+        List<String> ofNode = Diagnosis.problems(status);
+        String problems = ofNode.isEmpty() ? extensionProblem.get().orElse("") : String.join("; ", ofNode);
         if (!problems.isEmpty()) {
             return Responses.json(allowed.failureStatus(), json -> {
                 json.writeStringProperty("error", problems);

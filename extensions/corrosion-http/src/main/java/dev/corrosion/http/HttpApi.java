@@ -14,6 +14,7 @@ import dev.corrosion.memory.HeapFullException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -138,7 +139,8 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
                 SUBSCRIPTIONS,
                 new Route("POST", requests, subscriptions::subscribe),
                 ROOT + "health",
-                new Route("GET", probes, new Health(corrosion, extensionWorkers)::handle, false),
+                new Route(
+                        "GET", probes, new Health(corrosion, this::extensionProblem, extensionWorkers)::handle, false),
                 ROOT + "table_stats",
                 new Route("POST", expensive, new TableStats(corrosion, workers, limits)::handle));
     }
@@ -214,6 +216,12 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
         });
     }
 
+    private Optional<String> extensionProblem() {
+        return extensions.stream()
+                .flatMap(extension -> extension.problem().stream())
+                .findFirst();
+    }
+
     /** Answers probes. They cannot send a token, so the answer has no details. */
     private ApiResponse ready(ApiRequest request) {
         if (!request.method().equals("GET")) {
@@ -221,6 +229,7 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
         }
         // A rollout must not replace the next holder before this one has its copies.
         boolean ready = corrosion.syncState().isReady()
+                && extensionProblem().isEmpty()
                 && (request instanceof DatabaseRequest
                         || named.values().stream()
                                 .allMatch(api -> api.corrosion.syncState().isReady()));

@@ -18,7 +18,7 @@ public enum BackupStep {
     public static BackupStep of(SyncState state, Duration waited) {
         return switch (state.phase()) {
             case JOINING, PREPARING, UNCONNECTED -> WAIT;
-            case STALE, ISOLATED, UNFIT -> waited.compareTo(PATIENCE) < 0 ? WAIT : WRITE;
+            case STALE, ISOLATED, UNFIT, UNWRITABLE -> waited.compareTo(PATIENCE) < 0 ? WAIT : WRITE;
             case CURRENT, STANDALONE -> WRITE_AND_DELETE_OLD;
         };
     }

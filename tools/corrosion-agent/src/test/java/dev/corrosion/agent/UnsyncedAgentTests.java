@@ -6,12 +6,15 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
+import dev.corrosion.build.FailingDisk;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.dns.autoconfigure.DnsServerLifecycle;
 import dev.corrosion.http.autoconfigure.HttpServerLifecycle;
 import dev.corrosion.postgres.autoconfigure.PostgresServerLifecycle;
+import dev.corrosion.spring.LiveStreams;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -32,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.naming.Context;
+import javax.naming.NameNotFoundException;
 import javax.naming.ServiceUnavailableException;
 import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
@@ -45,7 +49,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Each way into an agent says "unavailable" until its first answer has the data of the cluster. */
+/** Each way into an agent says "unavailable" until its first answer has the data of the cluster, and does not mislead when the agent lacks later data. */
 class UnsyncedAgentTests {
 
     private static final String TOKEN = "a-token-for-this-test-only-0123456789";
@@ -90,6 +94,77 @@ class UnsyncedAgentTests {
                 }
             }
         }
+    }
+
+    @Test
+    @Tag("long")
+    void emptiesNoCacheAfterGivingUpOnItsSeedsButServesWhatItHas() throws Exception {
+        try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+                ConfigurableApplicationContext agent =
+                        run("first", "127.0.0.1:" + silent.getLocalPort(), Duration.ofSeconds(1), context -> {})) {
+            await().until(() -> probe(agent) == 200);
+            for (String path : Stream.concat(LOOKUPS.stream(), Stream.of("/v1/catalog/services", "/eureka/apps"))
+                    .toList()) {
+                assertThat(get(agent, path).statusCode()).as(path).isEqualTo(503);
+            }
+            assertThatThrownBy(() -> resolve(agent)).isInstanceOf(ServiceUnavailableException.class);
+
+            register(agent, "local");
+            await().until(() -> get(agent, "/v1/catalog/services").body().contains("local"));
+            assertThat(get(agent, LOOKUPS.get(0)).statusCode()).isEqualTo(503);
+            assertThat(get(agent, "/v1/prometheus/targets?service=db").statusCode())
+                    .isEqualTo(503);
+            assertThatThrownBy(() -> resolve(agent)).isInstanceOf(ServiceUnavailableException.class);
+
+            register(agent, "db");
+            assertFirstAnswersAreRight(agent);
+            send(agent, "PUT", "/v1/agent/service/deregister/db", "");
+            await().until(() -> get(agent, LOOKUPS.get(0)).body().strip().equals("[]"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void isNotReadyButDropsStoppedInstancesWhileItCannotWrite() throws Exception {
+        try (ConfigurableApplicationContext agent = run("full", "", context -> {});
+                CorrosionClient client = CorrosionClient.connect(client(agent));
+                CorrosionDiscovery ofClient = new CorrosionDiscovery(client, new LiveStreams())) {
+            Corrosion node = agent.getBean(Corrosion.class);
+            try (ConfigurableApplicationContext other =
+                    run("other", "127.0.0.1:" + node.status().address().getPort(), Duration.ZERO, context -> {})) {
+                Corrosion provider = other.getBean(Corrosion.class);
+                provider.write(Statement.of(
+                        "INSERT INTO services (instance_id, service, host, port, node_id, node_started, status)"
+                                + " VALUES ('db', 'db', '127.0.0.7', 5432, ?, ?, 'UP')",
+                        provider.actorId().toString(),
+                        provider.status().startedAt().toEpochMilli()));
+                await().until(() -> ofClient.instances("db").size() == 1 && isListed(agent));
+                FailingDisk.fail(node);
+            }
+
+            await().until(() -> ofClient.instances("db").isEmpty() && !isListed(agent));
+            await().untilAsserted(
+                            () -> assertThatThrownBy(() -> resolve(agent)).isInstanceOf(NameNotFoundException.class));
+            await().until(() -> probe(agent) == 503);
+
+            FailingDisk.repair(node);
+            await().until(() -> probe(agent) == 200);
+            agent.getBean(LiveCatalog.class).close();
+            assertThat(probe(agent)).isEqualTo(503);
+            assertThat(get(agent, "/v1/health").body()).contains("not being updated");
+        }
+    }
+
+    /** Returns whether any API offers the instance. Fails if one refuses to answer. */
+    private boolean isListed(ConfigurableApplicationContext agent) throws Exception {
+        boolean listed = false;
+        for (String path : List.of(LOOKUPS.get(0), "/v1/prometheus/targets?healthy", "/eureka/apps")) {
+            HttpResponse<String> answer = get(agent, path);
+            assertThat(answer.statusCode()).as(path).isEqualTo(200);
+            // Eureka's API also lists instances that are DOWN.
+            listed |= answer.body().contains(path.startsWith("/eureka") ? "UP_1" : "127.0.0.7");
+        }
+        return listed;
     }
 
     private void assertUnavailable(ConfigurableApplicationContext agent) throws Exception {
@@ -140,6 +215,11 @@ class UnsyncedAgentTests {
 
     private ConfigurableApplicationContext run(
             String name, String seeds, Consumer<ConfigurableApplicationContext> started) {
+        return run(name, seeds, Duration.ofHours(1), started);
+    }
+
+    private ConfigurableApplicationContext run(
+            String name, String seeds, Duration timeout, Consumer<ConfigurableApplicationContext> started) {
         SpringApplication application = AgentApplication.application();
         application.addListeners(event -> {
             if (event instanceof ApplicationStartedEvent start) {
@@ -156,8 +236,8 @@ class UnsyncedAgentTests {
                 "--corrosion.http.tokens[0].token=" + TOKEN,
                 "--corrosion.http.tokens[0].scopes=read,write",
                 "--corrosion.cluster.bootstrap=" + seeds,
-                "--corrosion.readiness.wait-for=synced",
-                "--corrosion.readiness.timeout=1h",
+                "--corrosion.readiness.wait-for=" + (timeout.isZero() ? "nothing" : "synced"),
+                "--corrosion.readiness.timeout=" + (timeout.isZero() ? "1h" : timeout),
                 "--corrosion.node.data-directory=" + directory.resolve(name));
     }
 

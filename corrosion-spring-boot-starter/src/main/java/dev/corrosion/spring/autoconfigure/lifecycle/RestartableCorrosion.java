@@ -21,6 +21,7 @@ import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.ClusterExit;
 import dev.corrosion.internal.WriteSubmitter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +54,7 @@ import reactor.core.publisher.Sinks;
  * continue with the next one. Subscriptions and updates publish individual changes and complete when the node is
  * closed; use a durable subscription to resume.
  */
-public final class RestartableCorrosion implements Corrosion, WriteSubmitter, SmartLifecycle {
+public final class RestartableCorrosion implements Corrosion, WriteSubmitter, ClusterExit, SmartLifecycle {
 
     private final Supplier<Corrosion> opener;
     private final BooleanSupplier endsForGood;
@@ -129,6 +130,11 @@ public final class RestartableCorrosion implements Corrosion, WriteSubmitter, Sm
             closeNode();
             nodes.tryEmitComplete().orThrow();
         }
+    }
+
+    @Override
+    public boolean leaveCluster() {
+        return endsForGood.getAsBoolean() && node instanceof ClusterExit open && open.leaveCluster();
     }
 
     private void closeNode() {

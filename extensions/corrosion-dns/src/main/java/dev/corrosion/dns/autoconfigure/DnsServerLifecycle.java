@@ -43,7 +43,7 @@ public final class DnsServerLifecycle extends ServerLifecycle implements SmartLi
         CatalogFollower catalog = new CatalogFollower(corrosion, discovery, options.zone());
         DnsServer server;
         try {
-            server = DnsServer.start(catalog::zone, catalog::refresh, options.server(), counts);
+            server = DnsServer.start(catalog::zone, catalog::refresh, catalog::isConclusive, options.server(), counts);
         } catch (RuntimeException e) {
             catalog.close();
             throw e;

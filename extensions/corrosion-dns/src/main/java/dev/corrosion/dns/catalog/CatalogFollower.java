@@ -2,9 +2,9 @@ package dev.corrosion.dns.catalog;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
-import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogService;
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.catalog.NodeRows;
 import dev.corrosion.dns.zone.Node;
 import dev.corrosion.dns.zone.Zone;
 import dev.corrosion.dns.zone.ZoneOptions;
@@ -38,13 +38,6 @@ public final class CatalogFollower implements AutoCloseable {
     private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(200);
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(10);
 
-    /** Names and hosts are those of Consul's API; nodes that left the cluster have no name. */
-    private static final Statement NODES = Statement.of("""
-            SELECT c.id, coalesce(nullif(m.name, ''), nullif(c.name, ''), c.id) AS name,
-                coalesce(nullif(m.host, ''), c.host, '') AS host, m.metadata,
-                CASE c.state WHEN 'ALIVE' THEN 0 WHEN 'SUSPECT' THEN 1 ELSE 2 END AS rank
-            FROM corrosion_members c LEFT JOIN machines m ON m.node_id = c.id WHERE c.state <> 'LEFT'""");
-
     private final CorrosionDiscovery discovery;
     private final HostNames hosts;
     private final ZoneUpdater updater;
@@ -58,13 +51,13 @@ public final class CatalogFollower implements AutoCloseable {
         this.hosts = new HostNames(InetAddress::getAllByName, host -> updater().hostChanged(host));
         this.updater = new ZoneUpdater(options, hosts, Clock.systemUTC());
         if (discovery.isLoaded()) {
-            updateNodes(corrosion.query(NODES));
+            updateNodes(NodeRows.read(corrosion));
             updateServices();
         }
         follow("services", discovery.catalogs().doOnNext(changed -> updateServices()));
         follow(
                 "nodes",
-                Flux.defer(() -> corrosion.live(NODES))
+                Flux.defer(() -> NodeRows.live(corrosion))
                         .delaySubscription(discovery.catalogs())
                         .publishOn(Schedulers.boundedElastic(), 1)
                         .doOnNext(this::updateNodes));
@@ -86,11 +79,16 @@ public final class CatalogFollower implements AutoCloseable {
     }
 
     /**
-     * Returns whether the zone has the data of the cluster, so that a name that it lacks does not exist. First brings it up to date
+     * Returns whether the zone has the data of the cluster. First brings it up to date
      * with the catalogue, so that a client finds what it has just registered.
      */
     public boolean refresh() {
         return hasNodes && updateServices();
+    }
+
+    /** Returns whether a name that the zone lacks may be said not to exist. */
+    public boolean isConclusive() {
+        return discovery.isConclusive();
     }
 
     /** Returns the latest zone. */
@@ -114,8 +112,12 @@ public final class CatalogFollower implements AutoCloseable {
         return current.isPresent();
     }
 
+    /** Names and hosts are those of Consul's API; nodes that left the cluster have no name. */
     private void updateNodes(List<Row> rows) {
-        updater.nodes(rows.stream().map(CatalogFollower::node).toList());
+        updater.nodes(rows.stream()
+                .filter(row -> !"LEFT".equals(row.get("state")))
+                .map(CatalogFollower::node)
+                .toList());
         hasNodes = true;
     }
 
@@ -126,10 +128,14 @@ public final class CatalogFollower implements AutoCloseable {
     private static Node node(Row row) {
         return new Node(
                 String.valueOf(row.get("id")),
-                String.valueOf(row.get("name")),
-                String.valueOf(row.get("host")),
-                Math.toIntExact(row.getLong("rank")),
-                metadata(row.get("metadata") instanceof String text ? text : "{}"));
+                String.valueOf(row.get("node_name")),
+                String.valueOf(row.get("node_host")),
+                switch (String.valueOf(row.get("state"))) {
+                    case "ALIVE" -> 0;
+                    case "SUSPECT" -> 1;
+                    default -> 2;
+                },
+                metadata(row.get("node_metadata") instanceof String text ? text : "{}"));
     }
 
     private static Map<String, String> metadata(String json) {

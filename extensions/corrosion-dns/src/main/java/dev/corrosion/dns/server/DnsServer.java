@@ -45,15 +45,19 @@ public final class DnsServer implements AutoCloseable {
      * @throws CorrosionException if the address cannot be bound
      */
     public static DnsServer start(Supplier<Zone> zones, DnsServerOptions options, ResponseCounts counts) {
-        return start(zones, () -> true, options, counts);
+        return start(zones, () -> true, () -> true, options, counts);
     }
 
-    /** Starts a server that answers SERVFAIL for the names of the zone while that is not available. */
+    /** Starts a server that answers SERVFAIL for the names of the zone while that is not available, and for names that it lacks while it is not conclusive. */
     public static DnsServer start(
-            Supplier<Zone> zones, BooleanSupplier available, DnsServerOptions options, ResponseCounts counts) {
+            Supplier<Zone> zones,
+            BooleanSupplier available,
+            BooleanSupplier conclusive,
+            DnsServerOptions options,
+            ResponseCounts counts) {
         EventLoopGroup eventLoop = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("corrosion-dns", true), NioIoHandler.newFactory());
-        Responder responder = new Responder(zones, available, new SplittableRandom(), counts);
+        Responder responder = new Responder(zones, available, conclusive, new SplittableRandom(), counts);
         Forwarder forwarder = new Forwarder(eventLoop, options.forward(), options.forwardTimeout(), counts);
         ServerBootstrap tcp = new ServerBootstrap()
                 .group(eventLoop)

@@ -25,6 +25,7 @@ final class Responder {
 
     private final Supplier<Zone> zones;
     private final BooleanSupplier available;
+    private final BooleanSupplier conclusive;
     private final RandomGenerator random;
     private final ResponseCounts counts;
 
@@ -33,8 +34,14 @@ final class Responder {
 
     private int[] offsets = new int[64];
 
-    Responder(Supplier<Zone> zones, BooleanSupplier available, RandomGenerator random, ResponseCounts counts) {
+    Responder(
+            Supplier<Zone> zones,
+            BooleanSupplier available,
+            BooleanSupplier conclusive,
+            RandomGenerator random,
+            ResponseCounts counts) {
         this.available = available;
+        this.conclusive = conclusive;
         this.zones = zones;
         this.random = random;
         this.counts = counts;
@@ -91,8 +98,12 @@ final class Responder {
             finish(writer, limits, ResponseCode.REFUSED);
             return;
         }
-        writer.authoritative();
         @Nullable RecordSet records = zone.find(query.labels());
+        if (records == null && !conclusive.getAsBoolean()) {
+            finish(writer, limits, ResponseCode.SERVER_FAILURE);
+            return;
+        }
+        writer.authoritative();
         List<Answer> answers = records == null ? List.of() : records.ofType(query.type());
         if (answers.isEmpty()) {
             writer.authority(query.question().length - QUESTION_END_BYTES - zone.domainBytes(), zone.authority());

@@ -78,7 +78,8 @@ class ResponderTests {
     @ValueSource(longs = {1, 2, 3})
     void survivesRandomMessages(long seed) {
         Random random = new Random(seed);
-        Responder responder = new Responder(catalogue.follower::zone, () -> true, random, new ResponseCounts());
+        Responder responder =
+                new Responder(catalogue.follower::zone, () -> true, () -> true, random, new ResponseCounts());
         for (int i = 0; i < MESSAGES; i++) {
             byte[] message = message(random);
             int bytes = 512 + random.nextInt(721);
@@ -108,7 +109,8 @@ class ResponderTests {
     /** Another implementation understands every response, which has each record once. */
     @Test
     void responsesAreWellFormedAndFit() {
-        Responder responder = new Responder(catalogue.follower::zone, () -> true, new Random(1), new ResponseCounts());
+        Responder responder =
+                new Responder(catalogue.follower::zone, () -> true, () -> true, new Random(1), new ResponseCounts());
         for (String type : TYPES) {
             for (String name : NAMES) {
                 for (int bytes : new int[] {512, 700, 1232, 65_535}) {
@@ -130,7 +132,8 @@ class ResponderTests {
 
     @Test
     void choosesAnswersAtRandom() {
-        Responder responder = new Responder(catalogue.follower::zone, () -> true, new Random(1), new ResponseCounts());
+        Responder responder =
+                new Responder(catalogue.follower::zone, () -> true, () -> true, new Random(1), new ResponseCounts());
         byte[] query = DnsClient.query("A", "many.service.consul", 0);
         Set<String> seen = new HashSet<>();
         List<Integer> firstWins = new ArrayList<>();

@@ -13,6 +13,7 @@ import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteException;
+import dev.corrosion.build.FailingDisk;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.http.AccessToken;
@@ -31,6 +32,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
@@ -215,6 +217,21 @@ class ClientSessionTests {
         client.status(); // the agent has received what was sent before
 
         client.close();
+
+        await().until(() -> agent.corrosion.query(Statement.of(TITLES)).isEmpty());
+    }
+
+    @Test
+    @Tag("long")
+    void cleansUpWhenTheAgentCanWriteAgain() {
+        client.write(insert(1, "a"));
+        client.onDisconnect("rows", Statement.of("DELETE FROM todo"));
+        client.status();
+
+        FailingDisk.fail(agent.corrosion);
+        client.close();
+        await().until(() -> !agent.corrosion.syncState().isReady());
+        FailingDisk.repair(agent.corrosion);
 
         await().until(() -> agent.corrosion.query(Statement.of(TITLES)).isEmpty());
     }

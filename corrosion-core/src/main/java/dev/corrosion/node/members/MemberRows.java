@@ -1,0 +1,82 @@
+package dev.corrosion.node.members;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.Row;
+import dev.corrosion.Statement;
+import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.sql.MemberQueries;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * What the {@link MemberStore} has once all writes have succeeded, in memory. Answers the {@link MemberQueries} on any thread; is
+ * changed on the event loop.
+ */
+public final class MemberRows {
+
+    private final Map<String, Row> byId = new TreeMap<>();
+    private final Sinks.Many<List<Row>> changes = Sinks.many().replay().latest();
+    private volatile List<Row> rows = List.of();
+    private boolean changed = true;
+
+    /** @param stored the result of {@link MemberQueries#DETAILS} in the database */
+    MemberRows(List<Row> stored) {
+        stored.forEach(row -> byId.put(String.valueOf(row.get("id")), row));
+        publish();
+    }
+
+    /** Adds or updates a member, and returns the time since which it has been in its state. */
+    long put(MemberRecord member, long now) {
+        String id = member.id().toString();
+        String state = member.state().name();
+        Row before = byId.get(id);
+        long since = before != null && state.equals(before.get("state")) ? before.getLong("since") : now;
+        Row after = Row.of(
+                MemberQueries.COLUMNS,
+                id,
+                state,
+                member.startedAt(),
+                since,
+                member.name(),
+                member.region(),
+                member.address().getAddress().getHostAddress(),
+                (long) member.address().getPort());
+        changed |= !after.equals(byId.put(id, after));
+        return since;
+    }
+
+    void remove(ActorId id) {
+        changed |= byId.remove(id.toString()) != null;
+    }
+
+    /** Shows the changes since the last call. */
+    synchronized void publish() {
+        if (changed) {
+            changed = false;
+            rows = List.copyOf(byId.values());
+            changes.emitNext(rows, Sinks.EmitFailureHandler.FAIL_FAST);
+        }
+    }
+
+    public List<Row> query(Statement query) {
+        return MemberQueries.result(query, rows);
+    }
+
+    /** Emits the result of a query, now and after every change. */
+    public Flux<List<Row>> live(Statement query, Scheduler subscribers) {
+        return changes.asFlux()
+                .onBackpressureLatest()
+                .publishOn(subscribers, 1)
+                .map(details -> MemberQueries.result(query, details))
+                .distinctUntilChanged();
+    }
+
+    /** Completes the live queries. */
+    public synchronized void close() {
+        changes.emitComplete(Sinks.EmitFailureHandler.FAIL_FAST);
+    }
+}
