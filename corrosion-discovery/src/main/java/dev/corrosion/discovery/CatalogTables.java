@@ -32,6 +32,9 @@ public final class CatalogTables {
     /** Value of the column {@code source} for instances of Eureka's API, whose clients can turn to any node. */
     public static final String EUREKA = "eureka";
 
+    /** Key in the column {@code metadata} for the fields that only Consul's API has. Consul reserves keys with this prefix. */
+    public static final String CONSUL_FIELDS = "consul-fields";
+
     /** Start of {@code status_detail} if an instance is DOWN only by its health indicators; see {@link Standing#KEPT}. */
     public static final String UNHEALTHY = "unhealthy: ";
 

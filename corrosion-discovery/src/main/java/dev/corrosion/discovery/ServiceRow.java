@@ -92,6 +92,7 @@ final class ServiceRow {
                 warnings.logInvalidRow(id, "metadata is not a JSON object", row);
             }
         }
+        metadata.remove(CatalogTables.CONSUL_FIELDS);
         Columns.putPlacement(metadata, row);
         Columns.putUnlessEmpty(metadata, "tags", String.join(",", tags));
         metadata.put("secure", String.valueOf(row.getBoolean("secure")));

@@ -122,7 +122,8 @@ final class AgentReadEndpoints {
     }
 
     private ResponseQuery services(ReadParameters parameters) {
-        Filter filter = parameters.filter(mapper.registered(new LocalService(SAMPLE, false, "", "")));
+        Filter filter =
+                parameters.filter(mapper.registered(new LocalService(SAMPLE, false, "", "")), OmittedFields.SERVICE);
         return source -> {
             Map<String, Object> services = new TreeMap<>();
             local.all().stream()
@@ -140,7 +141,7 @@ final class AgentReadEndpoints {
     }
 
     private ResponseQuery checks(ReadParameters parameters) {
-        Filter filter = parameters.filter(mapper.check(Instance.SAMPLE, Check.SAMPLE));
+        Filter filter = parameters.filter(mapper.check(Instance.SAMPLE, Check.SAMPLE), OmittedFields.CHECK);
         return source -> {
             String node = corrosion.status().name();
             List<Map<String, Object>> all = new ArrayList<>();

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.discovery.Standing;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -21,16 +22,25 @@ public final class CatalogEntities {
     /**
      * A node.
      *
-     * @param status passing, warning or critical, as seen by this node
+     * @param standing as seen by this node
      * @param changed time of the last change in milliseconds since the epoch
      */
     public record Node(
-            String id, String name, String address, String status, Map<String, String> metadata, long changed) {
+            String id, String name, String address, Standing standing, Map<String, String> metadata, long changed) {
 
-        static final Node SAMPLE = new Node("", "", "", "", Map.of(), 0);
+        static final Node SAMPLE = new Node("", "", "", Standing.UP, Map.of(), 0);
 
         boolean is(String idOrName) {
             return id.equals(idOrName) || name.equals(idOrName);
+        }
+
+        /**
+         * Returns whether clients should take the node for dead.
+         *
+         * @param needed whether it has an instance that callers choose, which counts while this node may be the one that is cut off
+         */
+        boolean hasFailed(boolean needed) {
+            return standing == Standing.OUT || (standing == Standing.KEPT && !needed);
         }
     }
 
@@ -44,6 +54,34 @@ public final class CatalogEntities {
             String id, String name, String notes, String status, String output, String type, boolean ofNode) {
 
         static final Check SAMPLE = new Check("", "", "", "", "", "", false);
+
+        /** Returns the check by which Consul's clients know a dead node. Like Consul's, it has no warning. */
+        static Check serfHealth(boolean failed) {
+            return new Check(
+                    "serfHealth",
+                    "Serf Health Status",
+                    "",
+                    failed ? "critical" : "passing",
+                    failed ? "The node is down or has left" : "",
+                    "",
+                    true);
+        }
+
+        /** Returns the check that shows the standing of a node or an instance. */
+        static Check standing(String name, Standing standing, String output) {
+            String status =
+                    switch (standing) {
+                        case UP -> "passing";
+                        case SUSPECT, KEPT -> "warning";
+                        case OUT -> "critical";
+                    };
+            return new Check("standing", name, "", status, output, "", true);
+        }
+
+        /** Returns this check with another status, and with the reason for that as its notes. */
+        Check reportedAs(String reported, String reason) {
+            return reported.equals(status) ? this : new Check(id, name, reason, reported, output, type, ofNode);
+        }
 
         /** Returns the check that stands for the maintenance of an instance. */
         static Check maintenance(String instance, String reason) {
@@ -67,6 +105,7 @@ public final class CatalogEntities {
      * An instance of a service.
      *
      * @param chosen whether callers should choose this instance, as in {@code healthy_instances}
+     * @param lost whether callers avoid it because the run of the node that registered it has ended
      * @param created time of the registration in milliseconds since the epoch
      * @param changed time of the last change in milliseconds since the epoch
      */
@@ -81,12 +120,23 @@ public final class CatalogEntities {
             Map<String, String> metadata,
             long weight,
             boolean chosen,
+            boolean lost,
             List<Check> checks,
             long created,
             long changed) {
 
-        static final Instance SAMPLE =
-                new Instance(Node.SAMPLE, "", "", "", List.of(), "", 0, Map.of(), 1, true, List.of(Check.SAMPLE), 0, 0);
+        static final Instance SAMPLE = new Instance(
+                Node.SAMPLE, "", "", "", List.of(), "", 0, Map.of(), 1, true, false, List.of(Check.SAMPLE), 0, 0);
+
+        /** Returns this instance with all checks passing, as Consul's clients expect of what they get for {@code ?passing}. */
+        Instance passing() {
+            List<Check> passing = checks.stream()
+                    .map(check -> check.reportedAs("passing", "The service has no better instance"))
+                    .toList();
+            return new Instance(
+                    node, id, service, namespace, tags, host, port, metadata, weight, chosen, lost, passing, created,
+                    changed);
+        }
 
         /** Returns the worst status of its checks: passing, warning or critical. */
         public String status() {

@@ -6,6 +6,8 @@ import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.CatalogEntities.Node;
 import dev.corrosion.discovery.consul.filter.Filter;
 import dev.corrosion.http.ApiException;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,13 +47,16 @@ final class CatalogReadEndpoints {
             case "catalog/nodes" -> nodes(parameters);
             case "catalog/node" -> node(name, parameters);
             case "catalog/services" -> services(parameters);
-            case "catalog/service" -> instances(name, parameters, mapper::catalogService);
-            case "health/service" -> instances(name, parameters, mapper::healthService);
+            case "catalog/service" ->
+                instances(name, parameters, mapper::catalogService, OmittedFields.CATALOG_SERVICE);
+            case "health/service" -> instances(name, parameters, mapper::healthService, OmittedFields.HEALTH_SERVICE);
             case "health/checks" ->
                 checks(
                         parameters,
-                        source -> checksOfInstances(source.instances(parameters.namespace(), name).stream()
-                                .filter(parameters::test)));
+                        source -> checksOfInstances(
+                                source.instances(parameters.namespace(), name).stream()
+                                        .filter(parameters::test),
+                                instance -> false));
             case "health/node" -> checks(parameters, source -> checksOf(source, parameters, node -> node.is(name)));
             case "health/state" -> state(name, parameters);
             default -> throw ConsulAgentApi.unsupported(parameters.path());
@@ -70,7 +75,7 @@ final class CatalogReadEndpoints {
     }
 
     private ResponseQuery nodes(ReadParameters parameters) {
-        Filter filter = parameters.filter(mapper.node(Node.SAMPLE));
+        Filter filter = parameters.filter(mapper.node(Node.SAMPLE), OmittedFields.NODE);
         return source -> source.nodes().stream()
                 .filter(node -> parameters.testMetadata(node.metadata()))
                 .map(mapper::node)
@@ -80,7 +85,7 @@ final class CatalogReadEndpoints {
 
     /** Consul's clients expect {@code null} for an unknown node. */
     private ResponseQuery node(String name, ReadParameters parameters) {
-        Filter filter = parameters.filter(mapper.service(Instance.SAMPLE));
+        Filter filter = parameters.filter(mapper.service(Instance.SAMPLE), OmittedFields.SERVICE);
         return source -> {
             Node node = source.nodes().stream()
                     .filter(any -> any.is(name))
@@ -103,7 +108,7 @@ final class CatalogReadEndpoints {
         if (parameters.acceptsAll()) {
             return source -> source.tagsByService(parameters.namespace());
         }
-        Filter filter = parameters.filter(mapper.catalogService(Instance.SAMPLE));
+        Filter filter = parameters.filter(mapper.catalogService(Instance.SAMPLE), OmittedFields.CATALOG_SERVICE);
         return source -> source.instances(parameters.namespace()).stream()
                 .filter(parameters::test)
                 .filter(instance -> filter.test(mapper.catalogService(instance)))
@@ -115,8 +120,11 @@ final class CatalogReadEndpoints {
     }
 
     private ResponseQuery instances(
-            String service, ReadParameters parameters, Function<Instance, Map<String, Object>> converter) {
-        Filter filter = parameters.filter(converter.apply(Instance.SAMPLE));
+            String service,
+            ReadParameters parameters,
+            Function<Instance, Map<String, Object>> converter,
+            Map<String, ?> omitted) {
+        Filter filter = parameters.filter(converter.apply(Instance.SAMPLE), omitted);
         return source -> {
             List<Instance> all = source.instances(parameters.namespace(), service);
             return LookupMemory.array((parameters.passing() ? passing(all) : all.stream())
@@ -128,7 +136,8 @@ final class CatalogReadEndpoints {
 
     /**
      * Returns the instances that callers should choose. Unlike {@code healthy_instances}, Consul leaves out those with a
-     * warning, and includes those without a port.
+     * warning, and includes those without a port. consul-template drops those whose checks do not all pass, so a last resort is
+     * reported as passing.
      */
     private static Stream<Instance> passing(List<Instance> all) {
         Predicate<Instance> candidate = instance -> (instance.chosen()
@@ -139,11 +148,12 @@ final class CatalogReadEndpoints {
                         .noneMatch(check -> !check.ofNode() && check.status().equals("warning"));
         Predicate<Instance> up = instance -> instance.status().equals("passing");
         return all.stream()
-                .filter(all.stream().anyMatch(candidate.and(up)) ? candidate.and(up.or(Instance::chosen)) : candidate);
+                .filter(all.stream().anyMatch(candidate.and(up)) ? candidate.and(up.or(Instance::chosen)) : candidate)
+                .map(Instance::passing);
     }
 
     private ResponseQuery checks(ReadParameters parameters, Function<CatalogView, Stream<Map<String, Object>>> all) {
-        Filter filter = parameters.filter(mapper.check(Instance.SAMPLE, Check.SAMPLE));
+        Filter filter = parameters.filter(mapper.check(Instance.SAMPLE, Check.SAMPLE), OmittedFields.CHECK);
         return source -> LookupMemory.array(all.apply(source).filter(filter::test));
     }
 
@@ -156,25 +166,62 @@ final class CatalogReadEndpoints {
                         .filter(check -> state.equals("any") || state.equals(check.get("Status"))));
     }
 
-    /** Returns the checks of some nodes, their maintenance, and the checks of their instances. */
+    /**
+     * Returns the checks of some nodes, their maintenance, and the checks of their instances.
+     *
+     * <p>Fabio calls an instance that has a passing check, unless {@code serfHealth} is critical for the name of its node. Names are
+     * not unique here. So a failed node that shares its name with a working one has that check under its ID, and a lost instance that
+     * the check does not cover has only critical checks.
+     */
     private Stream<Map<String, Object>> checksOf(CatalogView source, ReadParameters parameters, Predicate<Node> nodes) {
         List<Instance> instances =
                 source.instancesWhere(parameters.namespace(), row -> nodes.test(source.node(row.nodeId())));
         Map<String, Map<String, Object>> maintenance = new TreeMap<>();
+        Set<String> needed = new HashSet<>();
         for (Instance instance : instances) {
+            if (instance.chosen()) {
+                needed.add(instance.node().id());
+            }
             instance.checks().stream()
                     .filter(check -> check.id().equals(CatalogEntities.NODE_MAINTENANCE) && check.ofNode())
                     .forEach(check -> maintenance.put(instance.node().id(), mapper.check(instance, check)));
         }
+        List<Node> selected = source.nodes().stream().filter(nodes).toList();
+        Set<String> workingNames = selected.stream()
+                .filter(node -> !node.hasFailed(needed.contains(node.id())))
+                .map(Node::name)
+                .collect(Collectors.toSet());
+        List<Map<String, Object>> ofNodes = new ArrayList<>();
+        Set<String> failedNames = new HashSet<>();
+        for (Node node : selected) {
+            boolean failed = node.hasFailed(needed.contains(node.id()));
+            String name = failed && workingNames.contains(node.name()) ? node.id() : node.name();
+            ofNodes.add(mapper.check(node.name(), Check.standing("Membership state of the node", node.standing(), "")));
+            ofNodes.add(mapper.check(name, Check.serfHealth(failed)));
+            if (failed) {
+                failedNames.add(name);
+            }
+        }
+        ofNodes.addAll(maintenance.values());
         return Stream.concat(
-                Stream.concat(source.nodes().stream().filter(nodes).map(mapper::check), maintenance.values().stream()),
-                checksOfInstances(instances.stream()));
+                ofNodes.stream(),
+                checksOfInstances(
+                        instances.stream(),
+                        instance -> instance.lost()
+                                && !failedNames.contains(instance.node().name())));
     }
 
-    /** Returns the checks of instances, without the checks of their nodes. */
-    private Stream<Map<String, Object>> checksOfInstances(Stream<Instance> instances) {
+    /**
+     * Returns the checks of instances, without the checks of their nodes.
+     *
+     * @param outdated selects the instances whose checks are all reported as critical
+     */
+    private Stream<Map<String, Object>> checksOfInstances(Stream<Instance> instances, Predicate<Instance> outdated) {
         return instances.flatMap(instance -> instance.checks().stream()
                 .filter(check -> !check.ofNode())
+                .map(check -> outdated.test(instance)
+                        ? check.reportedAs("critical", "The node that ran this check is gone")
+                        : check)
                 .map(check -> mapper.check(instance, check)));
     }
 }

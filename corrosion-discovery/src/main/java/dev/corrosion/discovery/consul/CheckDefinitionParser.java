@@ -30,9 +30,11 @@ final class CheckDefinitionParser {
             "Method",
             "Header",
             "Body",
+            "DisableRedirects",
             "TLSServerName",
             "TLSSkipVerify",
             "TCP",
+            "TCPUseTLS",
             "Interval",
             "Timeout",
             "SuccessBeforePassing",
@@ -42,7 +44,12 @@ final class CheckDefinitionParser {
             // Accepted without effect: outputs have a fixed limit, and the namespace is that of the service.
             "OutputMaxSize",
             "Namespace",
-            "Token");
+            "Partition",
+            "Token",
+            // Options of unsupported kinds, which have no effect on the others.
+            "Shell",
+            "GRPCUseTLS",
+            "H2PingUseTLS");
 
     private static final List<String> UNSUPPORTED_KINDS = List.of(
             "Args",
@@ -67,13 +74,16 @@ final class CheckDefinitionParser {
      * @throws IllegalArgumentException naming the invalid field
      */
     static ServiceCheck parse(String id, JsonObject fields, String service, int port) {
+        String unsupported = fields.firstSet(UNSUPPORTED_KINDS);
+        if (unsupported != null) {
+            throw new IllegalArgumentException(
+                    "Checks with " + unsupported + " are not supported; use TTL, HTTP or TCP");
+        }
         String unknown = fields.unknown(FIELDS);
         if (unknown != null) {
-            throw new IllegalArgumentException(
-                    UNSUPPORTED_KINDS.contains(unknown)
-                            ? "Checks with " + unknown + " are not supported; use TTL, HTTP or TCP"
-                            : "Unknown field " + unknown + " in a check definition");
+            throw new IllegalArgumentException("Unknown field " + unknown + " in a check definition");
         }
+        requireDefaultPartition(fields);
         int failures = fields.number("FailuresBeforeCritical", 0);
         return new ServiceCheck(
                 fields.text("CheckID", fields.text("ID", id)),
@@ -88,12 +98,22 @@ final class CheckDefinitionParser {
                 fields.optionalDuration("DeregisterCriticalServiceAfter"));
     }
 
+    static void requireDefaultPartition(JsonObject definition) {
+        if (!definition.text("Partition", "default").equals("default")) {
+            throw new IllegalArgumentException("Partitions are not supported; remove the field Partition");
+        }
+    }
+
     private static CheckKind kind(JsonObject fields, int port) {
         Duration ttl = fields.optionalDuration("TTL");
         String http = fields.text("HTTP");
         String tcp = fields.text("TCP");
         if ((ttl == null ? 0 : 1) + (http == null ? 0 : 1) + (tcp == null ? 0 : 1) != 1) {
             throw new IllegalArgumentException("A check must have exactly one of TTL, HTTP and TCP");
+        }
+        if (tcp != null && fields.flag("TCPUseTLS")) {
+            throw new IllegalArgumentException(
+                    "TCPUseTLS is not supported; use a plain TCP check, or an HTTP check with https");
         }
         if (ttl != null) {
             return new CheckKind.Ttl(ttl);
@@ -113,7 +133,8 @@ final class CheckDefinitionParser {
                         fields.text("Body", ""),
                         new CheckKind.Tls(fields.text("TLSServerName", ""), fields.flag("TLSSkipVerify")),
                         interval,
-                        timeout);
+                        timeout,
+                        !fields.flag("DisableRedirects"));
     }
 
     private static CheckKind tcp(String target, int servicePort, Duration interval, Duration timeout) {

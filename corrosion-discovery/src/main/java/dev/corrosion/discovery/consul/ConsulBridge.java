@@ -170,7 +170,7 @@ public final class ConsulBridge implements SmartLifecycle {
                 settings.namespace(),
                 new ForeignService.Address(
                         address != null ? address : settings.agent().getHost(),
-                        service.number("Port", 0),
+                        ExtraFields.port(service),
                         "true".equals(metadata.get("secure")) ? "https" : "http",
                         metadata.getOrDefault("zone", ""),
                         Math.max(1, weights == null ? 1 : weights.number("Passing", 1)),

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.consul.CatalogEntities.Check;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.CatalogEntities.Node;
@@ -12,8 +13,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Converts entries of the catalogue to the JSON objects of Consul's API. Objects contain all of their fields, even if
- * empty, since filter expressions may refer to them.
+ * Converts entries of the catalogue to the JSON objects of Consul's API. Objects contain all fields but the
+ * {@link OmittedFields}, even if empty, since filter expressions may refer to them.
  *
  * @param datacenter datacenter reported for all nodes
  */
@@ -78,12 +79,6 @@ record ConsulJsonMapper(String datacenter) {
                 check.ofNode() ? List.of() : instance.tags());
     }
 
-    /** Check with the membership state of a node. */
-    Map<String, Object> check(Node node) {
-        return check(
-                node.name(), new Check("standing", "Membership state of the node", "", node.status(), "", "", true));
-    }
-
     Map<String, Object> check(String node, Check ofNode) {
         return check(node, ofNode, "", "", List.of());
     }
@@ -131,7 +126,7 @@ record ConsulJsonMapper(String datacenter) {
     /** Returns the metadata, and the fields that are stored among it. */
     private static Map<String, Object> details(Instance instance) {
         Map<String, String> metadata = new TreeMap<>(instance.metadata());
-        String fields = Objects.requireNonNullElse(metadata.remove(LocalService.FIELDS_KEY), "");
+        String fields = Objects.requireNonNullElse(metadata.remove(CatalogTables.CONSUL_FIELDS), "");
         Map<String, Object> json = ExtraFields.read(fields, instance.weight()).json(instance.weight());
         json.put("Meta", metadata);
         return json;

@@ -66,6 +66,14 @@ final class JsonObject {
                 .orElse(null);
     }
 
+    /** Returns the first of some fields whose value is not empty, or null if there is none. */
+    @Nullable String firstSet(List<String> fields) {
+        return fields.stream()
+                .filter(field -> !isEmpty(values.getOrDefault(key(field), "")))
+                .findFirst()
+                .orElse(null);
+    }
+
     /** Returns whether all fields have empty values, as in an object that a client has not filled. */
     boolean isBlank() {
         return isEmpty(originalNames);

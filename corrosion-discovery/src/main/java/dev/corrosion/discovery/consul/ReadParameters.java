@@ -137,10 +137,10 @@ record ReadParameters(
         });
     }
 
-    /** Returns the filter, validated for entries with the fields of the given one. */
-    Filter filter(Map<String, ?> sample) {
+    /** Returns the filter, validated for entries with the fields of the given one and the {@link OmittedFields}. */
+    Filter filter(Map<String, ?> sample, Map<String, ?> omitted) {
         return expression.isBlank()
                 ? Filter.NONE
-                : FilterParser.parse(expression).requireFor(sample);
+                : FilterParser.parse(expression).withOmitted(omitted).requireFor(sample);
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.foreign.ForeignService;
 import dev.corrosion.discovery.foreign.LocalService;
 import dev.corrosion.discovery.foreign.LocalServices;
@@ -19,6 +20,8 @@ final class ServiceDefinitionParser {
             "Name",
             "Address",
             "Port",
+            "Ports",
+            "Locality",
             "Tags",
             "Meta",
             "Weights",
@@ -33,7 +36,10 @@ final class ServiceDefinitionParser {
             // Returned by read requests, and sent back by clients that register what they have read.
             "CreateIndex",
             "ModifyIndex",
-            "ContentHash");
+            "ContentHash",
+            "Datacenter");
+
+    private static final List<String> UNSUPPORTED = List.of("Kind", "SocketPath", "PeerName", "AI");
 
     private ServiceDefinitionParser() {}
 
@@ -56,13 +62,16 @@ final class ServiceDefinitionParser {
                 || (proxy != null && !proxy.isBlank())) {
             throw new IllegalArgumentException("Connect and Proxy are not supported");
         }
+        String unsupported = body.firstSet(UNSUPPORTED);
+        if (unsupported != null) {
+            throw new IllegalArgumentException(
+                    "Services with " + unsupported + " are not supported; register an Address and a Port without it");
+        }
         String unknown = body.unknown(FIELDS);
         if (unknown != null) {
             throw new IllegalArgumentException("Unknown field " + unknown + " in a service definition");
         }
-        if (!body.text("Partition", "default").equals("default")) {
-            throw new IllegalArgumentException("Partitions are not supported; remove the field Partition");
-        }
+        CheckDefinitionParser.requireDefaultPartition(body);
         String id = local.registeredId(body.text("ID", name));
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(id)) {
             throw new IllegalArgumentException("Invalid ID of the service; it must be valid Unicode");
@@ -72,24 +81,24 @@ final class ServiceDefinitionParser {
                     + "; give one that others can call, or none for that of the node");
         }
         Map<String, String> metadata = new LinkedHashMap<>(body.map("Meta"));
-        if (metadata.containsKey(LocalService.FIELDS_KEY)) {
+        if (metadata.containsKey(CatalogTables.CONSUL_FIELDS)) {
             throw new IllegalArgumentException(
-                    "The key " + LocalService.FIELDS_KEY + " in Meta is reserved; use another one");
+                    "The key " + CatalogTables.CONSUL_FIELDS + " in Meta is reserved; use another one");
         }
+        ExtraFields extra = ExtraFields.parse(body);
         JsonObject weights = body.object("Weights");
         boolean secure = "true".equalsIgnoreCase(metadata.get("secure"));
         ForeignService.Address address = new ForeignService.Address(
                 body.text("Address", local.host()),
-                body.number("Port", 0),
+                ExtraFields.port(body),
                 metadata.getOrDefault("scheme", secure ? "https" : "http"),
-                metadata.getOrDefault("zone", ""),
+                metadata.getOrDefault("zone", extra.zone()),
                 weights == null ? 1 : weights.number("Passing", 1),
                 body.texts("Tags"),
                 metadata);
         ForeignService service = new ForeignService(
                 id, name, body.text("Namespace", namespace), address, false, checks(id, name, address.port(), body));
-        return new LocalService(
-                service, body.text("Address") == null, ExtraFields.parse(body).write(address.weight()), "");
+        return new LocalService(service, body.text("Address") == null, extra.write(address.weight()), "");
     }
 
     private static List<ServiceCheck> checks(String id, String name, int port, JsonObject body) {

@@ -33,6 +33,9 @@ final class CheckDefinitionJson {
             json.put("skipVerify", http.tls().skipVerify());
             json.put("interval", http.interval().toMillis());
             json.put("timeout", http.timeout().toMillis());
+            if (!http.followsRedirects()) {
+                json.put("disableRedirects", true);
+            }
         } else if (kind instanceof CheckKind.Tcp tcp) {
             json.put("host", tcp.host());
             json.put("port", tcp.port());
@@ -67,7 +70,8 @@ final class CheckDefinitionJson {
                                         text(json, "serverName", ""),
                                         Boolean.parseBoolean(text(json, "skipVerify", "false"))),
                                 millis(json, "interval"),
-                                millis(json, "timeout"));
+                                millis(json, "timeout"),
+                                !Boolean.parseBoolean(text(json, "disableRedirects", "false")));
                     case "tcp" ->
                         new CheckKind.Tcp(
                                 text(json, "host"),

@@ -35,7 +35,7 @@ public sealed interface CheckKind {
     }
 
     /**
-     * The node sends an HTTP request and follows redirects. 2xx is passing, 429 is a warning, any other status is
+     * The node sends an HTTP request. 2xx is passing, 429 is a warning, any other status is
      * critical.
      *
      * @param url URL with scheme http or https
@@ -45,6 +45,7 @@ public sealed interface CheckKind {
      * @param tls options for https URLs
      * @param interval time between the end of a check and the next one
      * @param timeout timeout of the whole check, including redirects; may exceed the interval
+     * @param followsRedirects whether the status that counts is that of the last request after redirects
      */
     record Http(
             URI url,
@@ -53,7 +54,8 @@ public sealed interface CheckKind {
             String body,
             Tls tls,
             Duration interval,
-            Duration timeout)
+            Duration timeout,
+            boolean followsRedirects)
             implements CheckKind {
 
         /** Maximum length of the body in characters. */
@@ -81,6 +83,18 @@ public sealed interface CheckKind {
                 throw new IllegalArgumentException(
                         "Body of the check is too long; the maximum is " + MAX_BODY + " characters");
             }
+        }
+
+        /** Creates a check that follows redirects. */
+        public Http(
+                URI url,
+                String method,
+                Map<String, String> headers,
+                String body,
+                Tls tls,
+                Duration interval,
+                Duration timeout) {
+            this(url, method, headers, body, tls, interval, timeout, true);
         }
 
         /** Creates a check without a body and with default TLS options. */

@@ -126,7 +126,8 @@ final class HttpCheckClient {
             }
             int code = response.status().code();
             String location = response.headers().get(HttpHeaderNames.LOCATION);
-            HttpCheckRequest next = location == null ? null : checkRequest.redirected(code, location);
+            HttpCheckRequest next =
+                    location == null || !check.followsRedirects() ? null : checkRequest.redirected(code, location);
             if (next == null) {
                 status.complete(code);
             } else {

@@ -11,9 +11,6 @@ import java.util.List;
  */
 public record LocalService(ForeignService service, boolean followsNode, String fields, String reason) {
 
-    /** Key of the {@link #fields} in the column {@code metadata}. Consul reserves keys with this prefix. */
-    public static final String FIELDS_KEY = "consul-fields";
-
     static LocalService of(ForeignService service) {
         return new LocalService(service, false, "", "");
     }

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.foreign;
 
+import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.catalog.Maintenance;
 import dev.corrosion.spring.StandardJsonParser;
 import java.util.List;
@@ -26,7 +27,7 @@ record ServiceColumns(Map<String, Object> service, List<Map<String, Object>> che
         Maintenance maintenance = new Maintenance(service.maintenance() ? local.reason() : null, nodeMaintenance);
         Map<String, String> metadata = new TreeMap<>(address.metadata());
         if (!local.fields().isEmpty()) {
-            metadata.put(LocalService.FIELDS_KEY, local.fields());
+            metadata.put(CatalogTables.CONSUL_FIELDS, local.fields());
         }
         Map<String, Object> row = new TreeMap<>();
         row.put("namespace", service.namespace());
@@ -59,7 +60,7 @@ record ServiceColumns(Map<String, Object> service, List<Map<String, Object>> che
     /** @throws RuntimeException if a value is missing or invalid */
     static LocalService read(String id, boolean followsNode, Values row, List<Values> checks) {
         Map<String, String> metadata = StandardJsonParser.parseTexts(row.text("metadata"));
-        String fields = Objects.requireNonNullElse(metadata.remove(LocalService.FIELDS_KEY), "");
+        String fields = Objects.requireNonNullElse(metadata.remove(CatalogTables.CONSUL_FIELDS), "");
         ForeignService.Address address = new ForeignService.Address(
                 row.text("host"),
                 Integer.parseInt(row.text("port")),

@@ -3,10 +3,15 @@ package dev.corrosion.discovery.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.corrosion.Statement;
+import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.foreign.CheckKind;
 import dev.corrosion.discovery.foreign.ServiceCheck;
 import dev.corrosion.discovery.foreign.Thresholds;
+import dev.corrosion.spring.LiveStreams;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -50,7 +55,7 @@ class ConsulAgentApiTests {
         JSONAssert.assertEquals(
                 "[{Service: {ID: '" + agent.instance("web-1") + "', Service: web, Address: '10.0.0.7', Port: 8080,"
                         + " Tags: [blue, v1], Meta: {zone: z1}, Weights: {Passing: 3}},"
-                        + " Checks: [{CheckID: standing, Status: passing},"
+                        + " Checks: [{CheckID: standing, Status: passing}, {CheckID: serfHealth, Status: passing},"
                         + " {CheckID: 'service:web-1', Status: passing}]}]",
                 get("/v1/health/service/web?passing").body(),
                 JSONCompareMode.LENIENT);
@@ -120,6 +125,74 @@ class ConsulAgentApiTests {
         assertThat(agent.node.query(Statement.of("SELECT * FROM services"))).isEmpty();
         assertThat(get("/v1/agent/service/register").statusCode()).isEqualTo(405);
         assertThat(put("/v1/agent/check/register", "{}").statusCode()).isEqualTo(400);
+    }
+
+    @Test
+    void keepsLocalityAndPorts() throws Exception {
+        String ports = """
+                [{"Name": "admin", "Port": 81, "Default": false}, {"Name": "http", "Port": 80, "Default": true}]""";
+        String locality = "{\"Region\": \"eu\", \"Zone\": \"eu-1\"}";
+        HttpResponse<String> answer = put("/v1/agent/service/register", """
+                {"Name": "web", "Datacenter": "dc1", "Kind": "", "Ports": %s, "Locality": %s,
+                 "Check": {"TTL": "1h", "Status": "passing", "Partition": "default", "Shell": "/bin/sh", "GRPCUseTLS": true}}""".formatted(ports, locality));
+
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        String service = "{Port: 80, Ports: " + ports + ", Locality: " + locality + "}";
+        JSONAssert.assertEquals(service, get("/v1/agent/service/web").body(), JSONCompareMode.LENIENT);
+        JSONAssert.assertEquals(
+                "[{Service: " + service + "}]",
+                get("/v1/health/service/web?filter=Service.Ports.Name==admin").body(),
+                JSONCompareMode.LENIENT);
+        JSONAssert.assertEquals(
+                "[{ServicePort: 80, ServicePorts: " + ports + ", ServiceLocality: " + locality + "}]",
+                get("/v1/catalog/service/web?filter=ServiceLocality.Region==eu").body(),
+                JSONCompareMode.LENIENT);
+        try (CorrosionDiscovery discovery = new CorrosionDiscovery(agent.node, new LiveStreams())) {
+            assertThat(discovery.instances("web").get(0).getMetadata())
+                    .containsEntry("zone", "eu-1")
+                    .doesNotContainKey("consul-fields");
+        }
+    }
+
+    @Test
+    void judgesRedirectItselfIfTheCheckSaysSo() throws Exception {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            exchange.getResponseHeaders().add("Location", "/login");
+            exchange.sendResponseHeaders(exchange.getRequestURI().getPath().equals("/login") ? 200 : 302, -1);
+            exchange.close();
+        });
+        server.start();
+        try {
+            HttpResponse<String> answer = put("/v1/agent/service/register", """
+                    {"Name": "web", "Check": {"HTTP": "http://127.0.0.1:%s/", "Interval": "1s", "Status": "passing",
+                     "DisableRedirects": true}}""".formatted(
+                            server.getAddress().getPort()));
+
+            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+            await().untilAsserted(
+                            () -> assertThat(get("/v1/agent/checks").body()).contains("critical", ": 302"));
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void refusesByNameWhatItCannotHonour() throws Exception {
+        Map<String, String> fields = Map.of(
+                "'Kind': 'mesh-gateway'", "Services with Kind are not supported",
+                "'socket_path': 'web.sock'", "Services with SocketPath are not supported",
+                "'Check': {'grpc': '127.0.0.1:1', 'Interval': '1s'}", "Checks with GRPC are not supported",
+                "'Check': {'TCP': '127.0.0.1:1', 'Interval': '1s', 'TCPUseTLS': true}", "TCPUseTLS is not supported",
+                "'Check': {'TTL': '1h', 'Partition': 'blue'}", "Partitions are not supported",
+                "'Ports': [{'Name': 'a', 'Port': 1}]", "Exactly one of Ports must be the Default",
+                "'Ports': [{'Name': 'a', 'Port': 0, 'Default': true}]", "Each of Ports must have",
+                "'Ports': [{'Name': 'a', 'Port': 1, 'Default': true}, {'Name': 'a', 'Port': 2}]",
+                        "Each of Ports must have",
+                "'Port': 2, 'Ports': [{'Name': 'a', 'Port': 1, 'Default': true}]", "Port differs from the default");
+        for (Map.Entry<String, String> field : fields.entrySet()) {
+            assertRejected(("{'Name': 'x', " + field.getKey() + "}").replace('\'', '"'), field.getValue());
+        }
     }
 
     @Test

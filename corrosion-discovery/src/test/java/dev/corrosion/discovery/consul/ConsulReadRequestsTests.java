@@ -55,7 +55,7 @@ class ConsulReadRequestsTests {
                 "/v1/health/service/web?stale=&tag=v1&wait=120000ms",
                 "[{Node: {Address: '127.0.0.1', Datacenter: dc1, TaggedAddresses: {lan: '127.0.0.1'}},"
                         + " Service: {ID: '" + agent.instance("web-1") + "', Address: '10.0.0.7', Port: 443},"
-                        + " Checks: [{CheckID: standing, Status: passing},"
+                        + " Checks: [{CheckID: standing, Status: passing}, {CheckID: serfHealth, Status: passing},"
                         + " {Name: alive, Status: passing, ServiceName: web, ServiceTags: [blue, v1]}]}]");
     }
 
@@ -78,7 +78,8 @@ class ConsulReadRequestsTests {
         agent.put("/v1/agent/service/maintenance/web-2?enable=true&reason=new%20disk", "");
         String alive = "{CheckID: 'service:web-1', ServiceID: '" + agent.instance("web-1") + "', Status: passing}";
         String maintenance = "{CheckID: '_service_maintenance:" + agent.instance("web-2") + "', Status: critical}";
-        String node = "{CheckID: standing, ServiceID: '', Status: passing}";
+        String node = "{CheckID: standing, ServiceID: '', Status: passing},"
+                + " {CheckID: serfHealth, ServiceID: '', Status: passing}";
         assertResponse("/v1/health/checks/web", "[" + alive + ", " + maintenance + "]");
         assertResponse("/v1/health/state/any", "[" + node + ", " + alive + ", " + maintenance + "]");
         assertResponse("/v1/health/state/critical", "[" + maintenance + "]");
@@ -124,6 +125,15 @@ class ConsulReadRequestsTests {
                 "filter=Service.Meta.zone == z1 or \"v1\" in Service.Tags | 1",
                 "filter=Service.Port == 80 and Node.Datacenter == dc1 | 1",
                 "filter=Service.Kind != `connect-proxy` | 2",
+                "filter=Service.Connect.Native == false and Service.PeerName is empty | 2",
+                "filter=Service.Connect.Native == true or Service.SocketPath != `` | 0",
+                "filter=Service.Proxy.DestinationServiceName != web and Service.Proxy.LocalServicePort == 0 | 2",
+                "filter=Service.Proxy.MeshGateway.Mode == local or Service.Proxy.Expose.Checks == true | 0",
+                "filter=Service.Proxy.TransparentProxy.OutboundListenerPort == 0 | 2",
+                "filter=Service.Proxy.Upstreams is empty and Service.Ports is empty | 2",
+                "filter=Service.Proxy.Upstreams.DestinationName == db | 0",
+                "filter=Node.PeerName == `` and Node.Partition == default and Checks.PeerName == `` | 2",
+                "filter=Service.Locality.Zone == z1 or Node.Locality.Region == north | 0",
                 "filter=Checks is empty | 0"
             })
     void appliesQueryParameters(String query, int expected) throws Exception {
@@ -143,6 +153,7 @@ class ConsulReadRequestsTests {
                 "health/service/web?near=web | Only near=_agent",
                 "health/service/web?partition=blue | Partitions are not supported",
                 "health/service/nobody?filter=Service.Colour == red | Unknown field Service.Colour",
+                "health/service/nobody?filter=Service.Proxy.Colour == red | Unknown field Service.Proxy.Colour",
                 "catalog/services?filter=ServiceName | Invalid filter at character 12",
                 "health/service/web?wait=soon | must be a duration",
                 "health/service/web?index=first | must be a whole number",
@@ -154,6 +165,23 @@ class ConsulReadRequestsTests {
         HttpResponse<String> answer = agent.get("/v1/" + parts[0] + (parts.length > 1 ? "?" + encode(parts[1]) : ""));
         assertThat(answer.body()).contains(message);
         assertThat(answer.statusCode()).isEqualTo(400);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "catalog/service/web, ServiceConnect.Native == false and ServiceProxy.Mode == `` and PeerName == ``",
+        "catalog/services, ServiceProxy.Upstreams is empty and ServiceSocketPath is empty",
+        "catalog/nodes, PeerName is empty",
+        "catalog/node/NODE, Connect.Native != true and Proxy.DestinationServiceID is empty",
+        "health/state/any, PeerName is empty and ExposedPort == 0",
+        "agent/services, Connect.Native == false and Proxy.Upstreams is empty",
+        "agent/checks, ExposedPort == 0"
+    })
+    void filtersByFieldsThatAnswersOmit(String route, String filter) throws Exception {
+        String path = "/v1/" + route.replace("NODE", agent.node.actorId().toString());
+
+        assertThat(agent.get(path + "?filter=" + TestConsulAgent.encode(filter)).body())
+                .isEqualTo(agent.get(path).body());
     }
 
     @Test

@@ -33,32 +33,41 @@ record FilterComparison(
     private static final Set<String> USER_DEFINED_KEYS =
             Set.of("Meta", "NodeMeta", "ServiceMeta", "TaggedAddresses", "ServiceTaggedAddresses");
 
-    /** @throws IllegalArgumentException if the field does not exist or its type does not support the operator */
-    boolean test(Map<String, ?> entry) {
-        if (path.size() > 1 && path.get(0).equals("Checks") && entry.get("Checks") instanceof List<?> checks) {
-            // As in Consul, the comparison has to hold for one of the checks.
-            return checks.stream().anyMatch(check -> test(Map.of("Checks", check)));
-        }
-        Object found = resolve(entry);
-        boolean result = found == null ? operator == Operator.EMPTY : compare(found);
-        return result != negated;
+    /** Lists of objects, to whose fields a path may lead. */
+    private static final Set<String> OBJECT_LISTS =
+            Set.of("Checks", "Ports", "ServicePorts", "Upstreams", "Paths", "EnvoyExtensions");
+
+    /**
+     * Evaluates the comparison for an entry.
+     *
+     * @param omitted values of the fields that the entry may lack
+     * @throws IllegalArgumentException if the field does not exist or its type does not support the operator
+     */
+    boolean test(Map<String, ?> entry, Map<String, ?> omitted) {
+        return test(entry, omitted, 0);
     }
 
-    private @Nullable Object resolve(Map<String, ?> entry) {
-        Object current = entry;
-        boolean userDefined = false;
-        for (String key : path) {
-            if (!(current instanceof Map<?, ?> map) || (!userDefined && !map.containsKey(key))) {
-                throw new IllegalArgumentException(
-                        "Unknown field " + fieldName() + " in the filter; " + known(current));
-            }
-            current = map.get(key);
-            if (current == null) {
-                return null;
-            }
-            userDefined = USER_DEFINED_KEYS.contains(key);
+    /** @param depth number of the keys in the path that have led to {@code current} */
+    private boolean test(Object current, @Nullable Object omitted, int depth) {
+        if (depth == path.size()) {
+            return compare(current) != negated;
         }
-        return current;
+        if (current instanceof List<?> list && OBJECT_LISTS.contains(path.get(depth - 1))) {
+            // As in Consul, the comparison has to hold for one of the objects.
+            return list.stream().anyMatch(element -> test(element, omitted, depth));
+        }
+        String key = path.get(depth);
+        Object fallback = omitted instanceof Map<?, ?> fields ? fields.get(key) : null;
+        if (current instanceof Map<?, ?> map) {
+            Object found = map.containsKey(key) ? map.get(key) : fallback;
+            if (found != null) {
+                return test(found, fallback, depth + 1);
+            }
+            if (depth > 0 && USER_DEFINED_KEYS.contains(path.get(depth - 1))) {
+                return (operator == Operator.EMPTY) != negated;
+            }
+        }
+        throw new IllegalArgumentException("Unknown field " + fieldName() + " in the filter; " + known(current));
     }
 
     private static String known(Object value) {

@@ -64,6 +64,9 @@ final class FilterLexer {
             index += 2;
             return new Token(Kind.SYMBOL, text.substring(start, index), List.of(), start);
         }
+        if (c == '{' || (c == ',' && text.indexOf('{', index) >= 0)) {
+            throw syntaxError("any and all are not supported; use 'in' or 'contains'");
+        }
         if (c == '"' || c == '`') {
             return new Token(Kind.STRING, string(), List.of(), start);
         }

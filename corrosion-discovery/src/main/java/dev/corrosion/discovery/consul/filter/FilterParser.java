@@ -8,7 +8,7 @@ import dev.corrosion.discovery.consul.filter.FilterLexer.Token;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /** Parser for Consul's filter expressions. Limits the size of the result. */
 public final class FilterParser {
@@ -50,34 +50,34 @@ public final class FilterParser {
             throw new IllegalArgumentException("The filter is too long; the maximum is " + MAX_LENGTH + " characters");
         }
         FilterParser parser = new FilterParser(FilterLexer.tokens(text));
-        Predicate<Map<String, ?>> predicate = parser.or();
+        BiPredicate<Map<String, ?>, Map<String, ?>> predicate = parser.or();
         if (parser.peek().kind() != Kind.END) {
             throw parser.unexpected("'and' or 'or'");
         }
-        return new Filter(predicate, parser.comparisons);
+        return new Filter(predicate, parser.comparisons, Map.of());
     }
 
-    private Predicate<Map<String, ?>> or() {
-        Predicate<Map<String, ?>> left = and();
+    private BiPredicate<Map<String, ?>, Map<String, ?>> or() {
+        BiPredicate<Map<String, ?>, Map<String, ?>> left = and();
         while (take("or")) {
             left = left.or(and());
         }
         return left;
     }
 
-    private Predicate<Map<String, ?>> and() {
-        Predicate<Map<String, ?>> left = not();
+    private BiPredicate<Map<String, ?>, Map<String, ?>> and() {
+        BiPredicate<Map<String, ?>, Map<String, ?>> left = not();
         while (take("and")) {
             left = left.and(not());
         }
         return left;
     }
 
-    private Predicate<Map<String, ?>> not() {
+    private BiPredicate<Map<String, ?>, Map<String, ?>> not() {
         if (++depth > MAX_DEPTH) {
             throw syntaxError("more than " + MAX_DEPTH + " nested levels", peek().position());
         }
-        Predicate<Map<String, ?>> result;
+        BiPredicate<Map<String, ?>, Map<String, ?>> result;
         if (take("not")) {
             result = not().negate();
         } else if (take("(")) {

@@ -99,7 +99,8 @@ class FilterTests {
                 "Service.Nope == a | Unknown field Service.Nope in the filter; known fields are",
                 "Service.Port == 8080 or Nope == a | Unknown field Nope",
                 "Service.Service.x == a | its parent is not an object",
-                "any Service.Tags as t { t == a } | expected a name"
+                "any Service.Tags as t { t == a } | any and all are not supported",
+                "all Service.Meta as k, v { v == a } | any and all are not supported"
             })
     void rejectsInvalidExpressionsWithPosition(String expression, String message) {
         assertThatIllegalArgumentException()
