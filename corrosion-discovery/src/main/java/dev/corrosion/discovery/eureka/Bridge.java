@@ -165,7 +165,7 @@ final class Bridge {
 
     /** Eureka would not let a registration change UP to OUT_OF_SERVICE or back, so a copy is UP or DOWN. */
     private void keepRegistered(Entry entry) throws IOException {
-        Instance original = entry.registration.instance();
+        Instance original = entry.instance();
         Instance copy = new Instance(
                         original.name(),
                         entry.status == Status.UP ? Status.UP : Status.DOWN,

@@ -2,6 +2,7 @@ package dev.corrosion.discovery.eureka;
 
 import dev.corrosion.discovery.eureka.Instance.Status;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** An instance in the answers of this node, from one of its changes to the next. Thread-safe. */
@@ -18,6 +19,9 @@ final class Entry {
     /** The status for callers, in which checks and the state of its node count too. */
     final Status status;
 
+    /** Whether it is listed with a weight even if it has none, since others of its service have one. */
+    final boolean weighted;
+
     final Action action;
 
     /** Time of the change on a steady clock, in milliseconds. */
@@ -26,9 +30,10 @@ final class Entry {
     private volatile byte @Nullable [] json;
     private volatile byte @Nullable [] xml;
 
-    Entry(Registration registration, Status status, Action action, long changed) {
+    Entry(Registration registration, Status status, boolean weighted, Action action, long changed) {
         this.registration = registration;
         this.status = status;
+        this.weighted = weighted;
         this.action = action;
         this.changed = changed;
     }
@@ -37,10 +42,18 @@ final class Entry {
         return registration.name();
     }
 
+    /** Returns the registered instance, with the weight that it needs. */
+    Instance instance() {
+        Instance instance = registration.instance();
+        return weighted && !instance.metadata().containsKey(Instance.WEIGHT)
+                ? instance.withMetadata(Map.of(Instance.WEIGHT, "1"))
+                : instance;
+    }
+
     byte[] encoded(Format format) {
         byte[] bytes = format == Format.JSON ? json : xml;
         if (bytes == null) {
-            Instance instance = registration.instance();
+            Instance instance = instance();
             Instance listed = instance.with(status, instance.override(), instance.dirty());
             bytes = format.instance(InstanceFields.listed(
                             listed, registration.registered(), registration.updated(), action.name()))

@@ -30,6 +30,9 @@ record Instance(
     static final String VIP = "vipAddress";
     static final String SECURE_VIP = "secureVipAddress";
 
+    /** Key in the metadata. */
+    static final String WEIGHT = "weight";
+
     /** In the order of Eureka's hash code. */
     enum Status {
         DOWN,

@@ -117,7 +117,7 @@ final class InstanceRows {
     private static Map<String, Object> columns(Instance instance) {
         String vip = instance.text(Instance.VIP).split(",", -1)[0].strip();
         Map<String, String> metadata = instance.metadata();
-        String weight = metadata.getOrDefault("weight", "");
+        String weight = metadata.getOrDefault(Instance.WEIGHT, "");
         boolean overridden = instance.override() == instance.status() && instance.status() != Status.UP;
         Map<String, Object> columns = new TreeMap<>();
         columns.put("service", vip.isEmpty() ? instance.name().app().toLowerCase(Locale.ROOT) : vip);
@@ -187,13 +187,14 @@ final class InstanceRows {
         String host = text(row, "host");
         int port = (int) Columns.number(row, "port");
         Map<String, String> metadata = Columns.metadata(row);
+        metadata.remove(CatalogTables.CONSUL_FIELDS);
         boolean secure = Boolean.parseBoolean(metadata.get("secure"));
         List<String> tags = Columns.tags(text(row, "tags"));
         if (!tags.isEmpty()) {
             metadata.put("tags", String.join(",", tags));
         }
         if (Columns.number(row, "weight") > 1) {
-            metadata.put("weight", text(row, "weight"));
+            metadata.put(Instance.WEIGHT, text(row, "weight"));
         }
         String scheme = secure ? "https" : "http";
         Map<String, String> texts = new HashMap<>(Map.of(

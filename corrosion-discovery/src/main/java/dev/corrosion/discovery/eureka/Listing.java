@@ -54,7 +54,7 @@ final class Listing {
 
     /** @param status null if it is not listed */
     private record Candidate(
-            Row row, Registration registration, @Nullable Status status) {}
+            Row row, Registration registration, @Nullable Status status, boolean weighted) {}
 
     private final String namespace;
     private final InstantSource clock;
@@ -133,16 +133,28 @@ final class Listing {
                 .map(CatalogRow::standing)
                 .min(Comparator.naturalOrder())
                 .orElse(Standing.OUT);
+        List<Registration> registrations = new ArrayList<>(rows.size());
         for (CatalogRow row : rows) {
             Candidate known = before.get(row.id());
-            boolean sameRow = known != null && known.row().equals(row.row());
-            Registration registration = known != null && sameRow ? known.registration() : InstanceRows.read(row.row());
+            registrations.add(
+                    known != null && known.row().equals(row.row())
+                            ? known.registration()
+                            : InstanceRows.read(row.row()));
+        }
+        boolean weighted = needWeights(registrations);
+        for (int i = 0; i < rows.size(); i++) {
+            CatalogRow row = rows.get(i);
+            Registration registration = registrations.get(i);
+            Candidate known = before.get(row.id());
             Status status = status(row, registration, best);
-            if (known != null && sameRow && known.status() == status) {
+            if (known != null
+                    && known.row().equals(row.row())
+                    && known.status() == status
+                    && known.weighted() == weighted) {
                 now.put(row.id(), known);
                 before.remove(row.id());
             } else {
-                Candidate candidate = new Candidate(row.row(), registration, status);
+                Candidate candidate = new Candidate(row.row(), registration, status, weighted);
                 now.put(row.id(), candidate);
                 byName.computeIfAbsent(registration.name(), name -> new ArrayList<>(1))
                         .add(candidate);
@@ -157,6 +169,15 @@ final class Listing {
         if (!now.isEmpty()) {
             byService.put(service, now);
         }
+    }
+
+    /**
+     * A missing weight is 1 in the catalogue, but 100 for APISIX. So the instances of a service all have one, or none. A service that
+     * uses only Eureka's API is listed as it was registered, as by Eureka.
+     */
+    private static boolean needWeights(List<Registration> service) {
+        return service.stream().anyMatch(row -> row.origin() == Origin.OTHER)
+                && service.stream().anyMatch(row -> row.instance().metadata().containsKey(Instance.WEIGHT));
     }
 
     /** Eureka's clients call what is UP, so that is the status of exactly those instances that other callers get. */
@@ -181,15 +202,18 @@ final class Listing {
         Entry before = entries.get(name);
         Entry now;
         if (chosen != null && status != null) {
-            if (before != null && before.status == status && before.registration.equals(chosen.registration())) {
+            if (before != null
+                    && before.status == status
+                    && before.weighted == chosen.weighted()
+                    && before.registration.equals(chosen.registration())) {
                 return false;
             }
             // JavaScript's client ignores the addition of an instance that it knows.
             Action action = before == null && !changes.containsKey(name) ? Action.ADDED : Action.MODIFIED;
-            now = new Entry(chosen.registration(), status, action, clock.millis());
+            now = new Entry(chosen.registration(), status, chosen.weighted(), action, clock.millis());
             entries.put(name, now);
         } else if (before != null) {
-            now = new Entry(before.registration, before.status, Action.DELETED, clock.millis());
+            now = new Entry(before.registration, before.status, before.weighted, Action.DELETED, clock.millis());
             entries.remove(name);
         } else {
             return false;

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.prometheus;
 
+import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.catalog.ManagementMetadata;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.internal.AddressText;
@@ -56,9 +57,8 @@ record Target(Instance instance, long port) {
         Map<String, String> labels = new TreeMap<>();
         // Names that differ in characters only that labels cannot have: the last one counts, as everywhere in
         // Prometheus.
-        instance.metadata()
-                .forEach((key, value) -> labels.put(
-                        META + "metadata_" + NOT_IN_LABELS.matcher(key).replaceAll("_"), value));
+        instance.metadata().forEach((key, value) -> labels.put(metadataLabel(key), value));
+        labels.remove(metadataLabel(CatalogTables.CONSUL_FIELDS));
         labels.put(META + "service", instance.service());
         labels.put(META + "instance", instance.id());
         labels.put(META + "namespace", instance.namespace());
@@ -80,6 +80,10 @@ record Target(Instance instance, long port) {
             labels.put("__scheme__", "https");
         }
         return labels;
+    }
+
+    private static String metadataLabel(String key) {
+        return META + "metadata_" + NOT_IN_LABELS.matcher(key).replaceAll("_");
     }
 
     private String path() {

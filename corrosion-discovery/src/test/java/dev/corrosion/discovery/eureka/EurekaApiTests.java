@@ -111,6 +111,45 @@ class EurekaApiTests {
         assertThat(agent.status("PUT", "apps/ORDERS/up")).isEqualTo(404);
     }
 
+    /** APISIX takes 100 for a missing weight. */
+    @Test
+    void listsAllWeightsOfServiceOnceTheyDiffer() {
+        agent.register("orders", "leased", Map.of());
+        agent.node.write(
+                ServiceRows.instance(agent.node, "orders", "light", 80),
+                ServiceRows.instance(agent.node, "orders", "heavy", 80));
+        agent.awaitCatalog();
+        assertThat(agent.get("apps/orders").findValuesAsString("weight")).isEmpty();
+
+        agent.node.write(ServiceRows.set("heavy", "weight = 3"));
+        agent.awaitCatalog();
+        assertThat(agent.get("apps/orders").findValuesAsString("weight")).containsExactly("3", "1", "1");
+        assertThat(agent.get("apps/delta").findValuesAsString("weight")).containsExactlyInAnyOrder("3", "1", "1");
+
+        agent.node.write(Statement.of("DELETE FROM services WHERE instance_id = 'heavy'"));
+        agent.awaitCatalog();
+        assertThat(agent.get("apps/orders").findValuesAsString("weight")).isEmpty();
+    }
+
+    @Test
+    void addsNoWeightToServiceThatUsesOnlyEureka() {
+        agent.register("orders", "canary", Map.of("metadata", Map.of("weight", "10")));
+        agent.register("orders", "usual", Map.of());
+
+        assertThat(agent.get("apps/orders").findValuesAsString("weight")).containsExactly("10");
+    }
+
+    @Test
+    void hidesTheFieldsOfConsul() {
+        agent.node.write(
+                ServiceRows.instance(agent.node, "orders", "a", 80),
+                ServiceRows.set("a", "metadata = json_object('consul-fields', '{}', 'rack', '7')"));
+        agent.awaitCatalog();
+
+        assertThat(agent.get("apps/orders/a").at("/instance/metadata").propertyNames())
+                .containsExactlyInAnyOrder("rack", "secure");
+    }
+
     @Test
     void keepsEqualIdsOfDifferentApplicationsApart() {
         agent.register("orders", "host", Map.of());
