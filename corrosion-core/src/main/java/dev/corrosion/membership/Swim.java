@@ -1,6 +1,7 @@
 package dev.corrosion.membership;
 
 import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.PushPull;
 import dev.corrosion.protocol.Rumor;
 import dev.corrosion.protocol.SwimPacket;
 import dev.corrosion.protocol.SwimPacket.Ack;
@@ -86,6 +87,8 @@ public final class Swim {
         } else if (event instanceof SwimEvent.ViewRequested requested) {
             if (!refutation.isRival(requested.view().from())) {
                 views.requested(requested.view(), now);
+            } else { // so that the sender learns about this node
+                outbox.add(new SwimEffect.Answer(new PushPull(self.record(), 0, List.of())));
             }
         } else if (event instanceof SwimEvent.ViewReceived received) {
             if (!refutation.isRival(received.view().from())) {

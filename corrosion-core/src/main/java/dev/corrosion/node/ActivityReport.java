@@ -5,7 +5,6 @@ import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeActivity.Part;
 import dev.corrosion.NodeActivity.Queue;
 import dev.corrosion.SyncState;
-import dev.corrosion.node.replication.RestoredDatabase;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.store.DatabaseLoad;
 import dev.corrosion.subscription.SubscriptionLoad;
@@ -93,9 +92,7 @@ final class ActivityReport {
                                 .ifPresent(trouble -> database.add(
                                         "a write has failed, so this node misses the changes of others; it tries again every few seconds: "
                                                 + trouble)));
-        if (parts.replication().applier().ownHeadElsewhere() > 0) {
-            database.add(RestoredDatabase.PROBLEM);
-        }
+        parts.identity().problem().ifPresent(database::add);
         Map<Part, List<String>> problems = new EnumMap<>(Part.class);
         problems.put(Part.DATABASE, database);
         problems.put(

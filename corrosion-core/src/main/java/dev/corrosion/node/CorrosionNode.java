@@ -26,6 +26,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.internal.ClusterExit;
+import dev.corrosion.internal.RenewableIdentity;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.jdbc.DataSources;
@@ -54,7 +55,6 @@ import dev.corrosion.node.time.ClockSkew;
 import dev.corrosion.node.time.RowExpiry;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.verify.Verifier;
-import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.Database;
@@ -85,7 +85,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
 /** A running node: creates its components in the order of their dependencies, connects them, and closes them in reverse order. */
-final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit {
+final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, RenewableIdentity {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionNode.class);
 
@@ -158,7 +158,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit {
         Subscriptions subscriptions = NodeSubscriptions.open(context);
         try {
             CorrosionNode node = new CorrosionNode(context, seeds, subscriptions, state, policy);
-            node.start(state.members());
+            node.start(state);
             return node;
         } catch (Throwable e) {
             subscriptions.close(); // their journal is a separate file
@@ -180,7 +180,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit {
         Bandwidth bandwidth = new Bandwidth(options.maxBytesPerSecond());
         WriteGuard guard = new WriteGuard(context);
         this.membership =
-                new Membership(context, seeds, state.members(), () -> subscriptions.changed(Set.of(MemberStore.TABLE)));
+                new Membership(context, seeds, state.runs(), () -> subscriptions.changed(Set.of(MemberStore.TABLE)));
         TombstoneCollector tombstones = new TombstoneCollector(context, membership, state.tombstones());
         this.replication = new Replication(
                 context,
@@ -231,7 +231,8 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit {
                 security,
                 new Backups(context.database(), context.counters(), context.clock()),
                 clocks,
-                new RowExpiry(context, clocks, antiEntropy, replication.writer(), readers));
+                new RowExpiry(context, clocks, antiEntropy, replication.writer(), readers),
+                new IdentityRenewal(context, replication.writer(), membership));
         this.operations = new NodeOperations(
                 parts,
                 new TableStatistics(context, tombstones::horizon, readers),
@@ -239,14 +240,18 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit {
                 policy.isNever() ? null : antiEntropy::replaceDatabase);
     }
 
-    private void start(List<MemberRecord> remembered) {
-        replication.start(antiEntropy);
+    private void start(StartupState state) {
+        replication.start(antiEntropy, parts.identity()::giveUp);
+        membership.reportCopiesTo(parts.identity());
         parts.tombstones().start(new TombstoneListener());
         context.transport().start(new PeerMessageRouter(parts));
         security.start();
-        membership.start(remembered);
+        membership.start(state.members());
         antiEntropy.start();
         verifier.start();
+        if (state.unfinished() != null) {
+            parts.identity().complete(state.unfinished(), () -> syncState().isCurrent());
+        }
         followTableOptions();
         log.debug(
                 "Node {} ({}) listens on {}",
@@ -292,6 +297,11 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit {
     @Override
     public ActorId actorId() {
         return context.self();
+    }
+
+    @Override
+    public void whenRenewalIsDue(Runnable reopen) {
+        parts.identity().whenDue(reopen);
     }
 
     @Override

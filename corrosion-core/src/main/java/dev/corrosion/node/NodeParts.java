@@ -26,4 +26,5 @@ record NodeParts(
         NodeSecurity security,
         Backups backups,
         ClockSkew clocks,
-        RowExpiry expiry) {}
+        RowExpiry expiry,
+        IdentityRenewal identity) {}

@@ -25,10 +25,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** State read from the database when the node opens it. */
+/**
+ * State read from the database when the node opens it.
+ *
+ * @param runs the members, and this node under its previous identity
+ * @param unfinished previous identity, if the ledger lacks some of the versions that it had used
+ */
 record StartupState(
         Ledger ledger,
         List<MemberRecord> members,
+        List<MemberRecord> runs,
+        @Nullable PreviousIdentity unfinished,
         TombstoneCollector.State tombstones,
         boolean joining,
         SyncStateMachine.Memory memory) {
@@ -67,8 +74,9 @@ record StartupState(
                 named ? DatabaseNames.ofDirectory(options.database().resolveSibling("")) : DatabaseNames.GLOBAL);
         PartialVersions.createTable(connection);
         Ledger.createTables(connection);
-        if (replica.own().previous().isPresent()) {
-            PreviousIdentity previous = replica.own().previous().get();
+        List<MemberRecord> runs = MemberStore.load(connection);
+        PreviousIdentity previous = replica.own().previous().orElse(null);
+        if (previous != null) {
             log.warn(
                     "This node now has the identity {}; it was {} until its database turned out to be a copy",
                     replica.own().id(),
@@ -77,10 +85,13 @@ record StartupState(
             // change them.
             Ledger.adopt(connection, previous.actorId(), previous.version());
             MemberStore.remove(connection, previous.actorId());
-            replica.own().forgetPrevious(connection);
         }
         Ledger ledger = Ledger.load(
                 connection, replica.own().id(), Math.max(version, replica.own().version()));
+        if (previous != null && ledger.of(previous.actorId()).prefix() >= previous.version()) {
+            replica.own().forgetPrevious(connection);
+            previous = null;
+        }
         List<MemberRecord> members = MemberStore.load(connection);
         List<MemberRecord> others = members.stream()
                 .filter(member -> !member.id().equals(replica.own().id()))
@@ -88,6 +99,8 @@ record StartupState(
         return new StartupState(
                 ledger,
                 members,
+                runs,
+                previous,
                 TombstoneCollector.State.load(connection, replica, ledger, clock),
                 SyncMarks.isJoining(connection),
                 SyncMarks.load(connection, others, replica.own().isCopy()));

@@ -46,6 +46,7 @@ class SameHistoryTest {
             selectMethod(WorkTest.class, "frequentWritesShareTransactionsOfTheReceiver"),
             selectMethod(WorkTest.class, "writeReachesADurableSubscriberInFewSteps"),
             selectClass(LoneNodeTest.class),
+            selectMethod(DuplicateIdentityTest.class, "updatesAndDeletionsWithTheSameNumbersReachAllNodes"),
             selectIteration(selectMethod(RolloutTest.class, "replacedNodesAreAvailableWithAllRowsOnly", "long"), 0),
             selectMethod(RowExpiryTest.class, "oneNodeDeletesAndAnotherTakesOver"),
             selectMethod(NamedDatabaseTest.class, "scalingFromTwoToOneDoesNotStopExpiry"),

@@ -22,8 +22,17 @@ final class ScriptedCluster implements AutoCloseable {
     }
 
     ScriptedCluster(Path directory, Duration verifyInterval) {
-        Settings settings = new Settings(
-                3,
+        world = new World(1, settings(3, verifyInterval), directory, PlantedBug.NONE, null);
+        world.membership =
+                MembershipOptions.builder().retention(RETENTION.multipliedBy(2)).build();
+        a = world.machines.get(0);
+        b = world.machines.get(1);
+        c = world.machines.get(2);
+    }
+
+    static Settings settings(int machines, Duration verifyInterval) {
+        return new Settings(
+                machines,
                 1,
                 Duration.ZERO,
                 Duration.ZERO,
@@ -35,12 +44,6 @@ final class ScriptedCluster implements AutoCloseable {
                 0,
                 CorrosionOptions.DEFAULT_MAX_BYTES_PER_SECOND,
                 0);
-        world = new World(1, settings, directory, PlantedBug.NONE, null);
-        world.membership =
-                MembershipOptions.builder().retention(RETENTION.multipliedBy(2)).build();
-        a = world.machines.get(0);
-        b = world.machines.get(1);
-        c = world.machines.get(2);
     }
 
     /** Starts or restarts nodes with a schema. */

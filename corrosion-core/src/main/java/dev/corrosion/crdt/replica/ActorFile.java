@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * prevents that a version is used twice after a power failure, and detects an older copy of the database that was put
  * in its place (rules V7 and V8).
  *
- * <p>One line of text, updated in place. Thread-safe.
+ * <p>Text, updated in place: one line, and a second with the {@link RunHistory}, which earlier versions ignore and drop. Thread-safe.
  */
 final class ActorFile implements AutoCloseable {
 
     private static final String SUFFIX = ".actor";
     private static final int MAX_BYTES = 512;
     private static final String UNKNOWN = "-";
-    private static final int FIELDS = 6;
+    private static final int FIELDS = 5;
 
     private final FileChannel channel;
     private Content content;
@@ -38,7 +40,15 @@ final class ActorFile implements AutoCloseable {
      * @param announced no version above this has been announced to others; all up to it are on disk
      * @param closed whether the database was closed in order, with the announced version as its last
      */
-    record Content(ActorId actor, String inode, long reserved, long announced, boolean closed) {
+    record Content(ActorId actor, String inode, long reserved, long announced, boolean closed, RunHistory runs) {
+
+        private Content with(long reserved, long announced, boolean closed) {
+            return new Content(actor, inode, reserved, announced, closed, runs);
+        }
+
+        private Content with(RunHistory runs) {
+            return new Content(actor, inode, reserved, announced, closed, runs);
+        }
 
         private String text() {
             String fields = String.join(
@@ -48,14 +58,12 @@ final class ActorFile implements AutoCloseable {
                     Long.toString(reserved),
                     Long.toString(announced),
                     closed ? "closed" : "open");
-            return fields + " " + check(fields) + "\n";
+            return line(fields) + line(runs.text());
         }
 
         private static @Nullable Content parse(String text) {
-            String line = text.lines().findFirst().orElse("");
-            String[] fields = line.split(" ", -1);
-            int end = line.lastIndexOf(' ');
-            if (fields.length != FIELDS || !fields[FIELDS - 1].equals(check(line.substring(0, end)))) {
+            String[] fields = intactLine(text, 0).orElse("").split(" ", -1);
+            if (fields.length != FIELDS) {
                 return null;
             }
             return new Content(
@@ -63,7 +71,20 @@ final class ActorFile implements AutoCloseable {
                     fields[1],
                     Long.parseLong(fields[2]),
                     Long.parseLong(fields[3]),
-                    fields[4].equals("closed"));
+                    fields[4].equals("closed"),
+                    intactLine(text, 1).map(RunHistory::parse).orElse(RunHistory.NONE));
+        }
+
+        private static String line(String fields) {
+            return fields + " " + check(fields) + "\n";
+        }
+
+        /** Returns a line without its checksum, if that is right. */
+        private static Optional<String> intactLine(String text, int index) {
+            String line = text.lines().skip(index).findFirst().orElse("");
+            String fields = line.substring(0, Math.max(0, line.lastIndexOf(' ')));
+            return Optional.of(fields)
+                    .filter(found -> !found.isEmpty() && line(found).equals(line + "\n"));
         }
 
         private static String check(String fields) {
@@ -114,21 +135,48 @@ final class ActorFile implements AutoCloseable {
         return from < 0 ? UNKNOWN : text.substring(from, text.length() - 1);
     }
 
+    /**
+     * Returns whether the file lies in a lower layer of an overlay mount, such as the image of a container. All containers see the same
+     * inode there, but opening the file for writing copies it, which changes its ctime. On other file systems that changes nothing.
+     */
+    static boolean isInImage(Path database) throws IOException {
+        Path file = beside(database);
+        if (!file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+            return false;
+        }
+        Object before = Files.getAttribute(file, "unix:ctime");
+        FileChannel.open(file, StandardOpenOption.WRITE).close();
+        return !before.equals(Files.getAttribute(file, "unix:ctime"));
+    }
+
+    /** Records the start of a run, and returns the last starts. On disk when this returns. */
+    synchronized List<Long> started(long millis) throws IOException {
+        write(content.with(content.runs().withStart(millis)), true);
+        return content.runs().starts();
+    }
+
+    /** Records that a peer knows of no copy. */
+    synchronized void checked() throws IOException {
+        if (content.runs().fork() != RunHistory.CHECKED) {
+            write(content.with(content.runs().withFork(RunHistory.CHECKED)), false);
+        }
+    }
+
     /** Reserves versions up to this one. On disk when this returns. */
     synchronized void reserve(long version) throws IOException {
-        write(new Content(content.actor(), content.inode(), version, content.announced(), false), true);
+        write(content.with(version, content.announced(), false), true);
     }
 
     /** Records that all versions up to this one are on disk and may be announced to others. */
     synchronized void announce(long version) throws IOException {
         if (version > content.announced()) {
-            write(new Content(content.actor(), content.inode(), content.reserved(), version, false), false);
+            write(content.with(content.reserved(), version, false), false);
         }
     }
 
     /** Records that the database was closed with this version as its last. */
     synchronized void closed(long version) throws IOException {
-        write(new Content(content.actor(), content.inode(), version, version, true), true);
+        write(content.with(version, version, true), true);
     }
 
     private void write(Content next, boolean toDisk) throws IOException {

@@ -5,6 +5,7 @@ import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +25,13 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
 
     static final String VERSION = "version";
 
+    /** Asks for a new identity. A value up to 0 is the negated version after which the records move to it. */
     private static final String RENEW = "renew";
+
     private static final String PREVIOUS_ACTOR = "previous_actor";
     private static final String PREVIOUS_VERSION = "previous_version";
+
+    private static final int MAX_DRAWS = 10_000;
 
     /** Returns the identity of the database, or null if it has none yet. */
     static @Nullable ActorId current(Connection connection) throws SQLException {
@@ -41,14 +46,21 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
     static long lastVersion(Connection connection) throws SQLException {
         Long noted = InternalTables.meta(connection, VERSION);
         long last = noted == null ? 0 : noted;
-        for (long table : PlainSql.list(connection, "SELECT id FROM __corrosion_table", row -> row.getLong(1))) {
-            for (String clock : List.of(ClockTables.rows(table), ClockTables.cells(table))) {
-                String select = "SELECT max(version) FROM " + clock
-                        + " WHERE actor = (SELECT value FROM __corrosion_meta WHERE name = ?)";
-                last = Math.max(last, PlainSql.number(connection, select, SELF));
-            }
+        for (String clock : clocks(connection)) {
+            String select = "SELECT max(version) FROM " + clock
+                    + " WHERE actor = (SELECT value FROM __corrosion_meta WHERE name = ?)";
+            last = Math.max(last, PlainSql.number(connection, select, SELF));
         }
         return last;
+    }
+
+    private static List<String> clocks(Connection connection) throws SQLException {
+        List<String> clocks = new ArrayList<>();
+        for (long table : PlainSql.list(connection, "SELECT id FROM __corrosion_table", row -> row.getLong(1))) {
+            clocks.add(ClockTables.rows(table));
+            clocks.add(ClockTables.cells(table));
+        }
+        return clocks;
     }
 
     /**
@@ -56,9 +68,9 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
      */
     static Identity prepare(Connection connection, Supplier<ActorId> newActor) throws SQLException {
         Long self = InternalTables.meta(connection, SELF);
-        if (self != null && InternalTables.meta(connection, RENEW) != null) {
-            retire(connection, self);
-            self = null;
+        Long renew = InternalTables.meta(connection, RENEW);
+        if (self != null && renew != null) {
+            self = replace(connection, self, renew > 0 ? Long.MAX_VALUE : -renew, newActor);
         }
         if (self == null) {
             self = insert(connection, newActor.get());
@@ -96,7 +108,14 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
 
     /** Requests a new identity for the next {@link #prepare}. */
     static void renew(Connection connection) throws SQLException {
-        InternalTables.putMeta(connection, RENEW, 1);
+        if (InternalTables.meta(connection, RENEW) == null) {
+            InternalTables.putMeta(connection, RENEW, 1);
+        }
+    }
+
+    /** Requests a new identity that takes over the records of the versions after this one. */
+    static void renew(Connection connection, long fork) throws SQLException {
+        InternalTables.putMeta(connection, RENEW, -fork);
     }
 
     static void forgetPrevious(Connection connection) throws SQLException {
@@ -105,12 +124,39 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
                 "DELETE FROM __corrosion_meta WHERE name IN ('" + PREVIOUS_ACTOR + "', '" + PREVIOUS_VERSION + "')");
     }
 
-    /** Turns the actor into a remote one. Its changes keep its name. */
-    private static void retire(Connection connection, long self) throws SQLException {
+    /**
+     * Turns the actor into a remote one, and returns the number of the new one. Changes up to the fork keep their name; later versions
+     * become the first ones of the new actor (rule V10).
+     */
+    private static long replace(Connection connection, long self, long fork, Supplier<ActorId> newActor)
+            throws SQLException {
+        long last = lastVersion(connection);
+        long next = insert(connection, last > fork ? above(actor(connection, self), newActor) : newActor.get());
+        List<String> records = clocks(connection);
+        records.add(DeferredChanges.TABLE);
+        for (String table : records) {
+            String move =
+                    "UPDATE " + table + " SET actor = ?1, version = version - ?3 WHERE actor = ?2 AND version > ?3";
+            PlainSql.update(connection, move, next, self, fork);
+        }
+        InternalTables.putMeta(connection, SELF, next);
         InternalTables.putMeta(connection, PREVIOUS_ACTOR, self);
-        InternalTables.putMeta(connection, PREVIOUS_VERSION, lastVersion(connection));
-        InternalTables.putMeta(connection, VERSION, 0);
+        InternalTables.putMeta(connection, PREVIOUS_VERSION, last);
+        InternalTables.putMeta(connection, VERSION, Math.max(0, last - fork));
         PlainSql.execute(connection, "DELETE FROM __corrosion_meta WHERE name = '" + RENEW + "'");
+        return next;
+    }
+
+    /**
+     * Draws a larger ID, whose records replace those of the old one with the same value on all nodes (rule D8). If none is found, only the
+     * records differ until verification repairs them.
+     */
+    private static ActorId above(ActorId old, Supplier<ActorId> newActor) {
+        ActorId drawn = newActor.get();
+        for (int i = 0; i < MAX_DRAWS && drawn.compareTo(old) < 0; i++) {
+            drawn = newActor.get();
+        }
+        return drawn;
     }
 
     private static long insert(Connection connection, ActorId actor) throws SQLException {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -31,6 +32,7 @@ public final class OwnActor {
     private final Supplier<ActorId> newActor;
     private volatile @Nullable Identity identity;
     private boolean copy;
+    private boolean givenUp;
 
     OwnActor(WriterConnection writer, Versions versions, Supplier<ActorId> newActor) {
         this.writer = writer;
@@ -143,13 +145,46 @@ public final class OwnActor {
 
     /**
      * Gives up this identity, inside the caller's transaction: the next {@link Replica#configure} takes a new one, whose
-     * versions start at 1. For a database that turned out to be an older copy of itself, whose next versions other
-     * nodes already have with different content. Everything that this actor wrote keeps its name and is merged like
-     * that of any other.
+     * versions start at 1. For a database of which a copy has used the same versions with different content.
+     *
+     * @param fork versions up to this one keep their name and are merged like those of any other actor; later ones become versions of the
+     *     new identity
      */
-    public void renewIdentityAtNextOpen(Connection connection) throws SQLException {
+    public void renewIdentityAtNextOpen(Connection connection, long fork) throws SQLException {
         writer.statements(connection);
-        Identity.renew(connection);
+        givenUp = true;
+        Identity.renew(connection, fork);
+    }
+
+    /** Returns whether {@link #renewIdentityAtNextOpen} has been called. */
+    public boolean isGivenUp() {
+        return givenUp;
+    }
+
+    /**
+     * Records the start of this run beside the database, before any peer hears of it.
+     *
+     * @return the starts of the last runs under this identity, including this one
+     */
+    public List<Long> started(long millis) {
+        try {
+            return versions.started(millis);
+        } catch (IOException e) {
+            throw new CorrosionException("failed to write the file *.actor next to the database: " + e, e);
+        }
+    }
+
+    /** Notes that a peer knows of no copy of this database, which moves the {@link #fork} of the next run. Any thread. */
+    public void checked() {
+        versions.checked();
+    }
+
+    /**
+     * Returns the version after which a copy may have used the same numbers: the last one before this run, and before the runs since
+     * {@link #checked} was last called.
+     */
+    public long fork() {
+        return versions.fork();
     }
 
     private Identity identity() {
@@ -159,15 +194,6 @@ public final class OwnActor {
     /** Returns the last committed version of this actor; 0 before the first. */
     public long version() {
         return versions.committed();
-    }
-
-    /**
-     * Returns the last version of this actor that the database contained when it was opened. If the node was not
-     * stopped in order, the versions from there to the first one written since were skipped, and nobody heard of them
-     * before this run.
-     */
-    public long versionAtOpen() {
-        return versions.onDisk();
     }
 
     /**

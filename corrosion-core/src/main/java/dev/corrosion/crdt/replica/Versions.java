@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +32,7 @@ final class Versions {
     private long saved;
     private long onDisk;
     private long firstCommitted;
+    private long fork;
 
     /**
      * Checks whether the database replaced the one that the file belongs to, or the file is missing.
@@ -49,6 +51,9 @@ final class Versions {
         }
         if (!known.inode().equals(ActorFile.inode(database))) {
             return "it is not at the place in the file system where it was written";
+        }
+        if (ActorFile.isInImage(database)) {
+            return "it is part of an image, from which other containers may start too";
         }
         if (version < known.announced() || version > known.reserved()) {
             return "its last version is " + version + ", but version " + known.announced() + " was written";
@@ -74,13 +79,40 @@ final class Versions {
         onDisk = last;
         committed = from;
         firstCommitted = from;
+        RunHistory runs = known == null ? RunHistory.NONE : known.runs();
+        fork = runs.fork() == RunHistory.CHECKED ? last : Math.min(last, runs.fork());
         if (database != null) {
             reserved = from + BLOCK;
             // The database shows nothing of the skipped versions: if they were announced, it would look like an older
             // copy at the next start.
             file = ActorFile.open(
-                    database, new ActorFile.Content(actor, ActorFile.inode(database), reserved, last, false));
+                    database,
+                    new ActorFile.Content(
+                            actor, ActorFile.inode(database), reserved, last, false, runs.withFork(fork)));
         }
+    }
+
+    /** Records the start of this run, and returns those of the last runs. */
+    List<Long> started(long millis) throws IOException {
+        return file == null ? List.of(millis) : file.started(millis);
+    }
+
+    /** See {@link OwnActor#checked}. */
+    void checked() {
+        ActorFile opened = file;
+        if (opened != null) {
+            try {
+                opened.checked();
+            } catch (IOException e) {
+                // The fork then stays earlier than it need be, so more writes would be recorded again.
+                log.debug("Failed to write the file next to the database: {}", e.toString());
+            }
+        }
+    }
+
+    /** See {@link OwnActor#fork}. */
+    long fork() {
+        return fork;
     }
 
     /** Returns the last version that the database contained when it was opened. */

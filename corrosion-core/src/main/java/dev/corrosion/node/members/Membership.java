@@ -18,6 +18,7 @@ import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.ProtocolException;
 import dev.corrosion.protocol.PushPull;
+import dev.corrosion.protocol.Rumor;
 import dev.corrosion.protocol.SwimPacket;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.store.SqlErrors;
@@ -41,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,6 +83,7 @@ public final class Membership implements MemberView {
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Swim swim;
     private final IncarnationCheck plausible;
+    private final MemberRuns runs;
     private final PeerQuota inbox;
     private final ConnectivityWarnings connectivity;
     private final RateLimitedLog lines;
@@ -98,6 +101,7 @@ public final class Membership implements MemberView {
     private volatile List<MemberRecord> members = List.of();
     private volatile List<Member> view = List.of();
     private volatile MemberRecord self;
+    private volatile MemberRuns.@Nullable Listener copies;
     private volatile Optional<Conflict> conflict = Optional.empty();
 
     /** @param stored called on the writer thread after changes of the membership have been written to {@link MemberStore} */
@@ -110,6 +114,10 @@ public final class Membership implements MemberView {
         this.clock = context.clock();
         this.plausible = new IncarnationCheck(clock);
         this.self = self(context, remembered, plausible);
+        this.runs = new MemberRuns(
+                self,
+                context.replica().own().started(self.startedAt()),
+                remembered.stream().filter(plausible::isTrueOf).toList());
         this.inbox = new PeerQuota(MAX_WAITING_RECORDS, MAX_WAITING_RECORDS_OF_A_PEER, "membership records", loop::now);
         this.connectivity = new ConnectivityWarnings(loop, clock, transport, seeds, new ConnectivityWarnings.Members() {
             @Override
@@ -143,6 +151,11 @@ public final class Membership implements MemberView {
                 .mapToLong(last -> last.incarnation() + 1)
                 .reduce(started, Math::max);
         return new MemberRecord(context.self(), name, region, address, started, incarnation, Member.State.ALIVE);
+    }
+
+    /** Must be called before the transport delivers the first message. */
+    public void reportCopiesTo(MemberRuns.Listener listener) {
+        copies = listener;
     }
 
     /** Starts with the members stored by the previous run. */
@@ -210,7 +223,8 @@ public final class Membership implements MemberView {
         boolean taken = speaksForItself(from, sender(question))
                 && isPlausible(plausible, from)
                 && receive(from, records, () -> {
-                    process(event, from, responder);
+                    process(event, from, answer -> runs.complete(answer, question), responder);
+                    checkRuns(question, false);
                     updateSoftware(from, question);
                     flush();
                 });
@@ -298,7 +312,7 @@ public final class Membership implements MemberView {
         return seeds.warnings();
     }
 
-    /** Returns a description of the problem if another live node has the identity of this one. */
+    /** Returns a description of the problem if another live node has the identity of this one, which must keep it. */
     public Optional<String> identityConflict() {
         return conflict.filter(seen -> loop.now() - seen.lastSeen() < CONFLICT_NANOS)
                 .map(seen -> "the node at " + seen.address() + " has the same actor id as this one ("
@@ -308,26 +322,47 @@ public final class Membership implements MemberView {
     }
 
     private void handle(SwimEvent event) {
-        process(event, null, null);
+        process(event, null, UnaryOperator.identity(), null);
         flush();
     }
 
     /** Handles the message of a peer. */
     private void handle(SwimEvent event, Peer from, Message message) {
-        process(event, from, null);
+        process(event, from, UnaryOperator.identity(), null);
+        checkRuns(message, event instanceof SwimEvent.ViewReceived);
         updateSoftware(from, message);
         flush();
         listeners.forEach(listener -> listener.heard(from.actorId()));
     }
 
-    private void process(SwimEvent event, @Nullable Peer from, @Nullable ExchangeResponder asker) {
+    /** Tells a present member the other runs under its actor ID at once; returns whether it is present. On the event loop. */
+    public boolean tellOtherRuns(ActorId id) {
+        Shown known = shown.get(id);
+        if (known == null || !known.record().isPresent()) {
+            return false;
+        }
+        List<Rumor> others = runs.otherRuns(known.record()).map(Rumor::new).toList();
+        ask(known.record().address(), new SwimPacket(self, new SwimPacket.Ping(0, id), others));
+        return true;
+    }
+
+    private void checkRuns(Message message, boolean isAnswer) {
+        if (runs.showsCopy(message)) {
+            Objects.requireNonNull(copies).copyFound();
+        } else if (isAnswer) {
+            Objects.requireNonNull(copies).runsChecked();
+        }
+    }
+
+    private void process(
+            SwimEvent event, @Nullable Peer from, UnaryOperator<Message> complete, @Nullable ExchangeResponder asker) {
         connectivity.notice(event);
         ExchangeResponder unanswered = asker;
         for (SwimEffect effect : swim.on(event, loop.now())) {
             if (effect instanceof SwimEffect.Answer answer && unanswered != null && from != null) {
                 ExchangeResponder responder = unanswered;
                 unanswered = null;
-                byte[] bytes = Wire.encode(withSoftware(answer.message()), from.software());
+                byte[] bytes = Wire.encode(withSoftware(complete.apply(answer.message())), from.software());
                 // A failure means that the peer is gone.
                 responder.send(bytes).whenComplete((sent, failure) -> responder.end());
             } else {
@@ -392,6 +427,7 @@ public final class Membership implements MemberView {
 
     private void show(MemberRecord member, @Nullable String software) {
         journal.put(member, software, clock.millis());
+        runs.saw(member);
         shown.put(member.id(), new Shown(member, member.toMember(software)));
         stale = true;
     }
@@ -415,11 +451,14 @@ public final class Membership implements MemberView {
             ActorId id = forgotten.member().id();
             journal.remove(id);
             shown.remove(id);
+            runs.forget(id);
             stale = true;
         } else if (effect instanceof SwimEffect.SelfChanged changed) {
             selfChanged(changed.self());
         } else if (effect instanceof SwimEffect.IdentityConflict seen) {
-            conflict(seen.address());
+            if (!Objects.requireNonNull(copies).copyFound()) {
+                conflict(seen.address());
+            }
         }
     }
 
@@ -432,6 +471,7 @@ public final class Membership implements MemberView {
     private void selfChanged(MemberRecord after) {
         MemberRecord before = self;
         self = after;
+        runs.movedTo(after.address());
         journal.put(after, Software.current().version(), clock.millis());
         if (!before.region().equals(after.region())) {
             log.info("This node belongs to region {}, according to its round-trip times", after.region());

@@ -49,6 +49,7 @@ public final class Replication {
     private final Acknowledgements acknowledgements;
     private final LocalWriter writer;
     private @Nullable MissingVersionListener antiEntropy;
+    private Runnable outdated = () -> {};
 
     /** Last local version before the latest snapshot, which may have left out some of their changes. */
     private long replacedAfter;
@@ -90,8 +91,13 @@ public final class Replication {
         this.writer = new LocalWriter(context, guard, priority, new WriterListener(), this::applyGathered);
     }
 
-    /** Must be called before the transport delivers the first message. */
-    public void start(MissingVersionListener listener) {
+    /**
+     * Must be called before the transport delivers the first message.
+     *
+     * @param outdated called on any thread if others have versions of this actor that the database lacks
+     */
+    public void start(MissingVersionListener listener, Runnable outdated) {
+        this.outdated = outdated;
         antiEntropy = listener;
     }
 
@@ -187,8 +193,7 @@ public final class Replication {
 
         @Override
         public void databaseOutdated() {
-            writer.refuse(RestoredDatabase.PROBLEM);
-            RestoredDatabase.found(context);
+            outdated.run();
         }
     }
 

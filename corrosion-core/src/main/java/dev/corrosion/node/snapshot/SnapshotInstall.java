@@ -105,6 +105,9 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
     @Override
     public LocalChangesTransfer.Result run(Connection connection) throws SQLException {
         live = connection;
+        if (replica.own().isGivenUp()) { // the snapshot may have other content in place of this node's versions
+            throw new CorrosionException("this node must first take a new identity");
+        }
         if (!schema.equals(context.schema().get())) {
             throw new CorrosionException("the schema has changed while the snapshot was prepared");
         }

@@ -478,7 +478,8 @@ class ReplicaTest {
         write("INSERT INTO t VALUES ('y', 1, 2)");
         List<Change> before = changes();
         assertThatThrownBy(() -> database.write(c -> {
-                            replica.own().renewIdentityAtNextOpen(c);
+                            replica.own()
+                                    .renewIdentityAtNextOpen(c, replica.own().version());
                             throw new IllegalStateException("no");
                         })
                         .join())
@@ -487,7 +488,7 @@ class ReplicaTest {
         assertThat(replica.own().id()).as("rolled back").isEqualTo(SELF);
 
         database.write(c -> {
-                    replica.own().renewIdentityAtNextOpen(c);
+                    replica.own().renewIdentityAtNextOpen(c, replica.own().version());
                     return true;
                 })
                 .join();
@@ -514,7 +515,7 @@ class ReplicaTest {
                         .join())
                 .hasMessageContaining("older copy");
         database.write(c -> {
-                    replica.own().renewIdentityAtNextOpen(c);
+                    replica.own().renewIdentityAtNextOpen(c, replica.own().version());
                     return true;
                 })
                 .join();
@@ -532,7 +533,7 @@ class ReplicaTest {
     void returnsPreviousIdentityUntilForgotten() {
         assertThat(replica.own().previous()).isEmpty();
         database.write(c -> {
-                    replica.own().renewIdentityAtNextOpen(c);
+                    replica.own().renewIdentityAtNextOpen(c, replica.own().version());
                     return true;
                 })
                 .join();
