@@ -92,11 +92,13 @@ final class ActivityReport {
                                 .ifPresent(trouble -> database.add(
                                         "a write has failed, so this node misses the changes of others; it tries again every few seconds: "
                                                 + trouble)));
-        parts.identity().problem().ifPresent(database::add);
+        parts.identity().refusal().ifPresent(database::add);
         Map<Part, List<String>> problems = new EnumMap<>(Part.class);
         problems.put(Part.DATABASE, database);
         problems.put(
-                Part.MEMBERSHIP, parts.membership().identityConflict().stream().toList());
+                Part.MEMBERSHIP,
+                parts.membership().identityConflict().or(parts.identity()::conflict).stream()
+                        .toList());
         SyncState state = parts.antiEntropy().progress().state();
         List<String> sync =
                 new ArrayList<>(parts.tombstones().problem().stream().toList());

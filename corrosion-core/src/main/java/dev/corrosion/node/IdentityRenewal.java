@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +34,8 @@ final class IdentityRenewal implements MemberRuns.Listener {
             "another database has run with the same actor id as this one: one is a copy of the"
                     + " other, or this one was restored or lost its last writes in a power failure. ";
 
+    private static final String RENEWAL = "The node takes a new identity when it is opened again";
+
     private static final String REFUSAL =
             CAUSE + "Writes are refused, because they would not reach all nodes. Restart the"
                     + " application: the node then takes a new identity, passes on its writes and fetches what is missing";
@@ -44,9 +45,9 @@ final class IdentityRenewal implements MemberRuns.Listener {
     private final LocalWriter writer;
     private final Membership members;
     private final CompletableFuture<Boolean> prepared = new CompletableFuture<>();
-    private volatile @Nullable String problem;
+    private volatile boolean givenUp;
     private volatile boolean closedGaps;
-    private boolean willReopen;
+    private volatile boolean willReopen;
 
     /** On the event loop. */
     private boolean checked;
@@ -58,8 +59,14 @@ final class IdentityRenewal implements MemberRuns.Listener {
         this.members = members;
     }
 
-    Optional<String> problem() {
-        return Optional.ofNullable(problem);
+    /** Returns why writes are refused, if they are. */
+    Optional<String> refusal() {
+        return givenUp && !willReopen ? Optional.of(REFUSAL) : Optional.empty();
+    }
+
+    /** Returns the conflict of a node that accepts writes until it is opened again. */
+    Optional<String> conflict() {
+        return givenUp && willReopen ? Optional.of(CAUSE + RENEWAL) : Optional.empty();
     }
 
     /** See {@link dev.corrosion.internal.RenewableIdentity}. */
@@ -94,7 +101,7 @@ final class IdentityRenewal implements MemberRuns.Listener {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // after a failure the fork stays earlier than it need be
     public void runsChecked() {
-        if (problem == null && !checked) {
+        if (!givenUp && !checked) {
             checked = true;
             context.database().durable().thenRun(own::checked); // off the event loop
         }
@@ -102,17 +109,14 @@ final class IdentityRenewal implements MemberRuns.Listener {
 
     /** Prepares a new identity for the next start. */
     synchronized void giveUp() {
-        if (problem != null) {
+        if (givenUp) {
             return;
         }
-        if (willReopen) {
-            problem = CAUSE + "The node is about to take a new identity";
-            log.warn("Identity conflict: {}", problem);
-        } else {
-            problem = REFUSAL;
+        givenUp = true;
+        if (!willReopen) {
             writer.refuse(REFUSAL);
-            log.warn("Identity conflict: {}", CAUSE + "The node takes a new identity when it is opened again");
         }
+        log.warn("Identity conflict: {}", CAUSE + RENEWAL);
         prepare();
     }
 
@@ -142,7 +146,7 @@ final class IdentityRenewal implements MemberRuns.Listener {
     void complete(PreviousIdentity previous, BooleanSupplier isCurrent) {
         context.loop().schedule(RETRY, () -> {
             boolean copyRuns = members.tellOtherRuns(previous.actorId());
-            if (copyRuns || closedGaps || problem != null || !isCurrent.getAsBoolean()) {
+            if (copyRuns || closedGaps || givenUp || !isCurrent.getAsBoolean()) {
                 complete(previous, isCurrent);
             } else {
                 context.database()

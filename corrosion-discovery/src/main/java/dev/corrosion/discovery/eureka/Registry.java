@@ -24,7 +24,6 @@ final class Registry {
 
     private final Corrosion corrosion;
     private final String namespace;
-    private final String self;
     private final Leases leases;
     private final Listing listing;
     private final InstantSource clock;
@@ -34,17 +33,16 @@ final class Registry {
         this.listing = listing;
         this.corrosion = corrosion;
         this.namespace = namespace;
-        this.self = corrosion.actorId().toString();
         this.leases = leases;
         this.clock = clock;
     }
 
     String self() {
-        return self;
+        return corrosion.actorId().toString();
     }
 
     boolean owns(Registration row) {
-        return row.node().equals(self);
+        return row.node().equals(self());
     }
 
     /** The lease of a copy does not depend on the heartbeats of its client. */
@@ -68,7 +66,7 @@ final class Registry {
 
         private Rows(Name name) {
             this.name = name;
-            this.ownKey = InstanceRows.key(namespace, name, self);
+            this.ownKey = InstanceRows.key(namespace, name, self());
             this.all = corrosion.query(InstanceRows.select(namespace, name.id())).stream()
                     .map(InstanceRows::read)
                     .filter(row -> row.origin() != Origin.OTHER && row.name().equals(name))
@@ -109,7 +107,7 @@ final class Registry {
                 long updated = row == null ? now : Math.max(now, row.updated() + 1);
                 statements.addAll(InstanceRows.put(
                         namespace,
-                        new Registration(instance, origin, State.INTACT, ownKey, self, registered, updated)));
+                        new Registration(instance, origin, State.INTACT, ownKey, self(), registered, updated)));
             }
             WriteResult result = write(statements);
             leases.begin(instance, timeout(instance, origin), true);

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.json.JsonWriter;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -273,11 +274,14 @@ final class CatalogWriter {
                     interfaces,
                     Flux.interval(CLIENT_CHECK_INTERVAL));
         }
-        return Flux.merge(
-                corrosion.live(ownInstancesQuery()),
-                corrosion.live(ownMachineQuery()),
-                nodeAddresses(nodeId()),
-                interfaces);
+        // A node that is opened again emits its members, and may have another ID.
+        Flux<List<Row>> ofNode = Flux.defer(corrosion::members)
+                .startWith(Mono.just(List.of()))
+                .map(members -> nodeId())
+                .distinctUntilChanged()
+                .switchMap(id -> Flux.merge(
+                        corrosion.live(ownInstancesQuery()), corrosion.live(ownMachineQuery()), nodeAddresses(id)));
+        return Flux.merge(ofNode, interfaces);
     }
 
     private boolean concernsOwnRow(TableUpdate update) {

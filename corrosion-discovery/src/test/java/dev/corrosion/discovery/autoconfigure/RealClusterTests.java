@@ -3,22 +3,31 @@ package dev.corrosion.discovery.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
+import dev.corrosion.Statement;
+import dev.corrosion.build.DiskClone;
 import dev.corrosion.discovery.FewerAutoConfigurations;
+import dev.corrosion.spring.CorrosionSchema;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -33,6 +42,11 @@ import org.springframework.web.client.RestClient;
 @Tag("long")
 @NullUnmarked
 class RealClusterTests {
+
+    private static final String WRITES = "test.writes=true";
+
+    /** As the default ID is, if both have the same port. */
+    private static final String SAME_ID = "corrosion.discovery.instance-id=orders";
 
     @TempDir
     Path directory;
@@ -120,6 +134,50 @@ class RealClusterTests {
                                 .hasSize(2));
     }
 
+    @Test
+    void copiesOfOneDatabaseTakeNewIdentitiesAndLoseNoWrite() throws IOException {
+        ConfigurableApplicationContext seed =
+                run("seed", WebApplicationType.NONE, "corrosion.discovery.register=false");
+        ConfigurableApplicationContext original = run("first", WebApplicationType.NONE);
+        ActorId shared = original.getBean(Corrosion.class).actorId();
+        original.close();
+        DiskClone.copy(directory.resolve("first/corrosion.db"), directory.resolve("second/corrosion.db"));
+        ConfigurableApplicationContext first = run("first", WebApplicationType.SERVLET, WRITES, SAME_ID);
+        assertThat(first.getBean(Corrosion.class).actorId()).isEqualTo(shared);
+        ConfigurableApplicationContext second = run("second", WebApplicationType.REACTIVE, WRITES, SAME_ID);
+
+        RestClient orders = seed.getBean(RestClient.Builder.class).build();
+        await().ignoreExceptions().untilAsserted(() -> {
+            List<String> ids = Stream.of(first, second)
+                    .map(context -> context.getBean(Corrosion.class).actorId().toString())
+                    .toList();
+            assertThat(ids).doesNotHaveDuplicates().doesNotContain(shared.toString());
+            for (ConfigurableApplicationContext context : List.of(seed, first, second)) {
+                Corrosion node = context.getBean(Corrosion.class);
+                assertThat(context.getBean(DiscoveryClient.class).getInstances("orders"))
+                        .map(ServiceInstance::getPort)
+                        .hasSize(2)
+                        .doesNotHaveDuplicates();
+                assertThat(texts(node, "SELECT node_id FROM services")).containsExactlyInAnyOrderElementsOf(ids);
+                assertThat(texts(node, "SELECT node_id FROM machines")).containsAll(ids);
+                assertThat(node.status().problems()).isEmpty();
+            }
+            assertThat(texts(seed.getBean(Corrosion.class), "SELECT name FROM starts"))
+                    .containsExactlyInAnyOrder("first", "second");
+            assertThat(List.of(call(orders), call(orders))).containsExactlyInAnyOrder("first", "second");
+        });
+
+        Corrosion renewed = first.getBean(Corrosion.class);
+        renewed.write(Statement.of("DELETE FROM services"));
+        await().until(() -> texts(renewed, "SELECT node_id FROM services").size() == 2);
+    }
+
+    private static List<String> texts(Corrosion node, String query) {
+        return node.query(Statement.of(query)).stream()
+                .map(row -> String.valueOf(row.get(0)))
+                .toList();
+    }
+
     private static String call(RestClient client) {
         return client.get().uri("http://orders/name").retrieve().body(String.class);
     }
@@ -128,6 +186,19 @@ class RealClusterTests {
     @EnableAutoConfiguration
     @RestController
     static class App {
+
+        @Bean
+        static CorrosionSchema starts() {
+            return new CorrosionSchema("starts", "CREATE TABLE starts (name TEXT PRIMARY KEY, n INTEGER);");
+        }
+
+        /** Writes before the node can have heard of a copy. */
+        @Bean
+        @ConditionalOnProperty("test.writes")
+        InitializingBean writesAtStart(Corrosion node) {
+            return () -> node.write(Statement.of(
+                    "INSERT INTO starts VALUES (?, 1)", node.status().name()));
+        }
 
         private final Corrosion corrosion;
 

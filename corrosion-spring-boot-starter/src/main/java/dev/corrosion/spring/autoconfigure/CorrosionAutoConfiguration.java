@@ -177,6 +177,12 @@ public final class CorrosionAutoConfiguration {
         return new DevelopmentMode(Binder.get(environment));
     }
 
+    @Bean
+    @ConditionalOnMissingBean(Corrosion.class)
+    IdentityRenewer corrosionIdentityRenewer(ConfigurableApplicationContext context) {
+        return new IdentityRenewer(context);
+    }
+
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean(Corrosion.class)
     RestartableCorrosion corrosion(
@@ -184,6 +190,7 @@ public final class CorrosionAutoConfiguration {
             CorrosionProperties properties,
             DatabaseProperties database,
             CorrosionOpener opener,
+            IdentityRenewer renewer,
             ConfigurableApplicationContext context) {
         TestIsolation.of(context.getEnvironment()).ifPresent(test -> test.opens(options.database()));
         DatabaseLayout layout = database.layout(properties.schema().locations(), context);
@@ -192,7 +199,7 @@ public final class CorrosionAutoConfiguration {
         boolean dryRun = properties.schema().dryRun();
         NodeOpener node = new NodeOpener(
                 dryRun && own != null ? layout.named(options, own).build() : global, dryRun, opener);
-        return new RestartableCorrosion(node::open, context::isClosed);
+        return renewer.watch(new RestartableCorrosion(node::open, context::isClosed));
     }
 
     @Bean(destroyMethod = "close")

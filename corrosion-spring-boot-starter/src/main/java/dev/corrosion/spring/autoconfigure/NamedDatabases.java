@@ -88,7 +88,10 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
                     databases.nodes.put(name, node);
                     return start(name, node, name.equals(named.own()), opener);
                 };
-                databases.add(name, new RestartableCorrosion(open, context::isClosed));
+                databases.add(
+                        name,
+                        context.getBean(IdentityRenewer.class)
+                                .watch(new RestartableCorrosion(open, context::isClosed)));
             }
             return databases;
         } catch (RuntimeException e) {

@@ -22,6 +22,7 @@ import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.internal.ClusterExit;
+import dev.corrosion.internal.RenewableIdentity;
 import dev.corrosion.internal.WriteSubmitter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,7 +55,8 @@ import reactor.core.publisher.Sinks;
  * continue with the next one. Subscriptions and updates publish individual changes and complete when the node is
  * closed; use a durable subscription to resume.
  */
-public final class RestartableCorrosion implements Corrosion, WriteSubmitter, ClusterExit, SmartLifecycle {
+public final class RestartableCorrosion
+        implements Corrosion, WriteSubmitter, ClusterExit, RenewableIdentity, SmartLifecycle {
 
     private final Supplier<Corrosion> opener;
     private final BooleanSupplier endsForGood;
@@ -62,6 +64,7 @@ public final class RestartableCorrosion implements Corrosion, WriteSubmitter, Cl
     private final RestartableOperations operations =
             new RestartableOperations(() -> current().operations());
     private volatile @Nullable Corrosion node;
+    private @Nullable Runnable reopen;
     private boolean closed;
 
     /** Revocations by {@link #revoke}, which also apply to the next node. */
@@ -101,8 +104,22 @@ public final class RestartableCorrosion implements Corrosion, WriteSubmitter, Cl
                 opened.revoke(revoked);
             }
             node = opened;
+            passOnRenewal();
             operations.opened(opened.operations());
             nodes.tryEmitNext(Optional.of(opened)).orThrow();
+        }
+    }
+
+    /** Applies to each node that is opened. */
+    @Override
+    public synchronized void whenRenewalIsDue(Runnable reopen) {
+        this.reopen = reopen;
+        passOnRenewal();
+    }
+
+    private void passOnRenewal() {
+        if (reopen != null && node instanceof RenewableIdentity renewable) {
+            renewable.whenRenewalIsDue(reopen);
         }
     }
 
