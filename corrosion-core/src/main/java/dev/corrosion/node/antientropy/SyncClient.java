@@ -164,7 +164,7 @@ public final class SyncClient {
         loop.execute(() -> gaps.noted(actor, peer));
     }
 
-    /** Records that a link to a peer has been opened. Any thread. */
+    /** Records that a link to a peer has been opened, or that a failed request may succeed now for another reason. Any thread. */
     void linked(ActorId peer) {
         loop.execute(() -> handle(new SyncEvent.Linked(peer)));
     }

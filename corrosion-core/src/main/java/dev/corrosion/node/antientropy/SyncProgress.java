@@ -285,6 +285,9 @@ public final class SyncProgress {
         if (next.phase() == SyncState.Phase.UNFIT && state.phase() != SyncState.Phase.UNFIT) {
             logUnfit(next);
         }
+        if (state.phase() == SyncState.Phase.UNWRITABLE && next.phase() != state.phase() && client != null) {
+            client.present().forEach(client::linked); // ends the pauses after the fetches that could not be stored
+        }
         state = next;
         synchronized (states) {
             states.emitNext(next, Sinks.EmitFailureHandler.FAIL_FAST);
