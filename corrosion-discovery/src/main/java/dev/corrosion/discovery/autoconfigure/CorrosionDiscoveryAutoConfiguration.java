@@ -11,6 +11,7 @@ import dev.corrosion.spring.internal.Databases;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -18,7 +19,10 @@ import org.springframework.cloud.client.actuator.HasFeatures;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
@@ -62,5 +66,18 @@ public final class CorrosionDiscoveryAutoConfiguration {
     @Bean
     HasFeatures corrosionDiscoveryFeatures() {
         return HasFeatures.namedFeature("Corrosion Discovery", CorrosionDiscovery.class);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.cloud.context.environment.EnvironmentChangeEvent")
+    static class Refresh {
+
+        /** Not lazy, since it must see the properties before they change. */
+        @Bean
+        @Lazy(false)
+        DiscoveryRefresher corrosionDiscoveryRefresher(
+                ConfigurableEnvironment environment, ObjectProvider<RegistrationFactory> factory) {
+            return new DiscoveryRefresher(environment, factory);
+        }
     }
 }

@@ -9,11 +9,14 @@ import dev.corrosion.discovery.registration.CorrosionRegistrationCustomizer;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import dev.corrosion.discovery.registration.RegistrationBuilder;
 import java.net.InetAddress;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +35,15 @@ final class RegistrationFactory {
     private final String defaultZone;
     private final String defaultVersion;
 
+    /** The registrations that this factory has created, by role, and how to create them from other properties. */
+    private final Map<String, Created> created = new ConcurrentHashMap<>();
+
+    private record Created(
+            CorrosionRegistration registration, Function<RegistrationFactory, CorrosionRegistration> again) {}
+
+    /** A factory with the properties of the last refresh, for registrations that are created after it. */
+    private volatile @Nullable RegistrationFactory refreshed;
+
     RegistrationFactory(
             CorrosionRegistrationProperties properties,
             CorrosionServiceRegistry registry,
@@ -48,6 +60,51 @@ final class RegistrationFactory {
     }
 
     CorrosionRegistration service(List<CorrosionRegistrationCustomizer> customizers) {
+        return remember("service", buildService(customizers), factory -> factory.buildService(customizers));
+    }
+
+    /** Returns the registration of the management server, if it is listening on its own port. */
+    Optional<CorrosionRegistration> management(List<CorrosionManagementRegistrationCustomizer> customizers) {
+        return buildManagement(customizers)
+                .map(built -> remember("management", built, factory -> factory.buildManagement(customizers)
+                        .orElse(built)));
+    }
+
+    private CorrosionRegistration remember(
+            String role, CorrosionRegistration built, Function<RegistrationFactory, CorrosionRegistration> again) {
+        created.put(role, new Created(built, again));
+        RegistrationFactory latest = refreshed;
+        if (latest != null) {
+            registry.describe(built, again.apply(latest));
+        }
+        return built;
+    }
+
+    /** Throws what a start with these properties would throw. */
+    void check(CorrosionRegistrationProperties candidate) {
+        RegistrationPropertyValidator.validate(candidate);
+        buildAgain(with(candidate));
+    }
+
+    /** Gives the registrations the tags, weight, group, version and metadata of new properties. Customizers run again. */
+    void refresh(CorrosionRegistrationProperties changed) {
+        RegistrationFactory factory = with(changed);
+        Map<CorrosionRegistration, CorrosionRegistration> all = buildAgain(factory);
+        refreshed = factory;
+        all.forEach(registry::describe);
+    }
+
+    private Map<CorrosionRegistration, CorrosionRegistration> buildAgain(RegistrationFactory factory) {
+        Map<CorrosionRegistration, CorrosionRegistration> all = new HashMap<>();
+        created.values().forEach(one -> all.put(one.registration(), one.again().apply(factory)));
+        return all;
+    }
+
+    private RegistrationFactory with(CorrosionRegistrationProperties other) {
+        return new RegistrationFactory(other, registry, web, defaultName, defaultZone, defaultVersion);
+    }
+
+    private CorrosionRegistration buildService(List<CorrosionRegistrationCustomizer> customizers) {
         RegistrationBuilder builder = registration();
         String id = properties.instanceId();
         if (id != null) {
@@ -72,8 +129,8 @@ final class RegistrationFactory {
         return RegistrationPropertyValidator.convert("metadata", properties.metadata(), builder::build);
     }
 
-    /** Returns the registration of the management server, if it is listening on its own port. */
-    Optional<CorrosionRegistration> management(List<CorrosionManagementRegistrationCustomizer> customizers) {
+    private Optional<CorrosionRegistration> buildManagement(
+            List<CorrosionManagementRegistrationCustomizer> customizers) {
         CorrosionRegistrationProperties.Management management = properties.management();
         if (web == null || web.management().port().getAsInt() == 0) {
             return Optional.empty();

@@ -2,6 +2,7 @@ package dev.corrosion.discovery.registration;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
@@ -139,6 +140,27 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         }
         log.info("Registered {} as {}", registration, effectiveReport.status());
         return written;
+    }
+
+    /**
+     * Gives an instance the tags, weight, group, version and metadata of another registration, and publishes them if it is registered.
+     * Its status stays. For the auto-configuration; not part of the API.
+     */
+    @Internal
+    public synchronized void describe(CorrosionRegistration registration, CorrosionRegistration as) {
+        registration.describeAs(as);
+        Entry entry = registered.get(registration.getInstanceId());
+        try {
+            if (entry != null && writer.isConnected()) { // else it is written after the next connection
+                writer.put(entry.registration(), entry.written());
+            }
+        } catch (CorrosionException e) {
+            log.warn("Failed to publish the new properties of {}; retrying in the background", registration, e);
+            if (restorer != null) {
+                restorer.dispose();
+                restorer = RegistrationRestorer.start(this); // begins with a pass, and repeats it until it succeeds
+            }
+        }
     }
 
     /** Removes an instance and the status that was set for it. Has no effect if it is not registered. */

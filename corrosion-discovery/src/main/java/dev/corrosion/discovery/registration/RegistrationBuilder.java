@@ -189,10 +189,10 @@ public final class RegistrationBuilder {
 
     /** Returns the weight. Falls back to the metadata, which is where Spring Cloud LoadBalancer reads it from. */
     int weight() {
-        if (weight != null) {
-            return weight;
-        }
-        String value = metadata.getOrDefault("weight", "1");
+        return weight != null ? weight : parseWeight(metadata.getOrDefault("weight", "1"));
+    }
+
+    static int parseWeight(String value) {
         try {
             return checkedWeight(Integer.parseInt(value.strip()));
         } catch (NumberFormatException e) {
@@ -208,7 +208,7 @@ public final class RegistrationBuilder {
         return weight;
     }
 
-    private static String requireText(String field, String value) {
+    static String requireText(String field, String value) {
         if (value.isBlank() || value.length() > MAX_TEXT || value.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(
                     "Invalid " + field + " '" + value + "'; it must have 1 to " + MAX_TEXT + " printable characters");
