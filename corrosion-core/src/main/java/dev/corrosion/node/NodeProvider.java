@@ -7,11 +7,13 @@ import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.schema.SchemaMigration;
+import dev.corrosion.schema.StoredSchema;
 import dev.corrosion.spi.CorrosionProvider;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseLock;
 import dev.corrosion.transport.TransportFactory;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Opens {@link CorrosionNode}s. */
 public final class NodeProvider implements CorrosionProvider {
@@ -47,6 +49,11 @@ public final class NodeProvider implements CorrosionProvider {
     /** Returns whether a node of any process has this database open. A node that opens it at the same moment may fail. */
     public static boolean isOpen(Path database) {
         return DatabaseLock.isTaken(database);
+    }
+
+    /** See {@link StoredSchema#read}. */
+    public static List<CorrosionOptions.SchemaSource> storedSchema(Path database) {
+        return StoredSchema.read(database);
     }
 
     @Override

@@ -64,7 +64,7 @@ public final class SchemaMigration {
         }
     }
 
-    private static Connection openToRead(Path database) throws SQLException {
+    static Connection openToRead(Path database) throws SQLException {
         if (!Files.exists(database)) {
             return DriverManager.getConnection("jdbc:sqlite::memory:");
         }

@@ -29,6 +29,9 @@ import java.util.stream.Stream;
 /** Gives the statements of a schema to SQLite. Goes on after a fault, and leaves out the faults that follow from it. */
 final class SchemaReader {
 
+    /** Start of the name of the index that a table with expiring rows gets. */
+    static final String EXPIRY_INDEX = "corrosion_expiry_";
+
     private static final Pattern NO_TABLE = Pattern.compile("no such table: (?:main\\.)?(.+)");
 
     private final Connection scratch;
@@ -230,7 +233,7 @@ final class SchemaReader {
             TableOptions options = TableAnnotations.options(statement, columns, faults);
             tables.add(new Table(name, sql, statement, columns, TableBody.of(statement.tokens()), options));
             if (options.expiry() != null) {
-                String index = "corrosion_expiry_" + name;
+                String index = EXPIRY_INDEX + name;
                 String create = "CREATE INDEX " + SqlNames.quote(index) + " ON " + SqlNames.quote(name) + " ("
                         + options.expiry() + ")";
                 others.add(new Other(Kind.INDEX, index, name, create, statement));

@@ -56,6 +56,20 @@ record UserTrigger(String sql, List<SqlToken> tokens, int event, int on) {
         return head + " WHEN " + LOCAL + " AND (" + condition + ") " + body;
     }
 
+    /** Returns the trigger as it was declared, if this is a result of {@link #localOnly}. */
+    String asDeclared() {
+        String head = sql.substring(0, tokens.get(begin()).start());
+        String body = sql.substring(head.length());
+        String guard = " WHEN " + LOCAL + " ";
+        int at = head.indexOf(guard);
+        if (at < 0) {
+            return sql;
+        }
+        String rest = head.substring(at + guard.length());
+        String condition = rest.isEmpty() ? "" : " WHEN " + rest.substring("AND (".length(), rest.lastIndexOf(')'));
+        return head.substring(0, at) + condition + " " + body;
+    }
+
     /** Returns the index of BEGIN, which may also be the name of the table, after ON, or of a column, after a dot. */
     private int begin() {
         int depth = 0;

@@ -7,6 +7,8 @@ import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
+import dev.corrosion.named.DatabaseLayout;
+import dev.corrosion.node.NodeProvider;
 import dev.corrosion.sql.PlainSql;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +80,27 @@ public final class EarlyDatabase {
     /** Returns whether ahead-of-time processing is running, in which no file must be created. */
     public static boolean isBuildTime() {
         return SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING);
+    }
+
+    /**
+     * Opens the node of an existing database until it has caught up with a peer, and closes it. The node keeps the schema that it last
+     * had: that of the options lacks what beans declare, which a migration would drop.
+     *
+     * @param patience how long to wait for a peer to answer
+     * @param limit how long to wait in all while data arrives
+     * @return whether there is nothing to wait for: the node has caught up, is the only one, or is running already
+     * @throws CorrosionException if the node cannot be opened
+     */
+    public static boolean catchUp(CorrosionOptions options, Duration patience, Duration limit) {
+        if (NodeProvider.isOpen(options.database())) {
+            return true;
+        }
+        CorrosionOptions.Builder unchanged = DatabaseLayout.like(options);
+        NodeProvider.storedSchema(options.database()).forEach(unchanged::schema);
+        try (Corrosion node = Corrosion.open(unchanged.build())) {
+            return SyncWaits.await(SyncWaits.outcomes(node, state -> state.synced() || state.isCurrent(), patience)
+                    .take(limit));
+        }
     }
 
     /**

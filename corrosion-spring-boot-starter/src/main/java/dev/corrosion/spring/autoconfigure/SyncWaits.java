@@ -22,14 +22,18 @@ final class SyncWaits {
 
     /** Returns whether the state was reached before the node had received nothing for the timeout. */
     static boolean await(Corrosion node, Predicate<SyncState> wanted, Duration timeout) {
-        return await(node.syncStates()
+        return await(outcomes(node, wanted, timeout));
+    }
+
+    static Flux<Boolean> outcomes(Corrosion node, Predicate<SyncState> wanted, Duration timeout) {
+        return node.syncStates()
                 .map(state -> wanted.test(state) ? Step.REACHED : state.copying() ? Step.COPYING : Step.WAITING)
                 .distinctUntilChanged()
                 .switchMap(step -> switch (step) {
                     case REACHED -> Mono.just(true);
                     case COPYING -> Mono.never();
                     case WAITING -> Mono.delay(timeout).thenReturn(false);
-                }));
+                });
     }
 
     /** Returns the first outcome, or false if there is none. */

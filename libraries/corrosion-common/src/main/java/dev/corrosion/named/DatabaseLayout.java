@@ -79,7 +79,7 @@ public final class DatabaseLayout {
     }
 
     /** Copies everything but the schema. */
-    private static CorrosionOptions.Builder like(CorrosionOptions options) {
+    public static CorrosionOptions.Builder like(CorrosionOptions options) {
         CorrosionOptions.Cluster cluster = options.cluster();
         return CorrosionOptions.builder()
                 .database(options.database())

@@ -1,0 +1,76 @@
+package dev.corrosion.schema;
+
+import dev.corrosion.CorrosionOptions.SchemaSource;
+import dev.corrosion.SchemaException;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.store.SqlErrors;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** The schema that a database was last opened with, for those who must open it before they know what the application declares. */
+public final class StoredSchema {
+
+    /** A table precedes its indexes, and a view its triggers. */
+    private static final List<String> ORDER = List.of(PresentSchema.TABLE, "index", "view", "trigger");
+
+    private StoredSchema() {}
+
+    /**
+     * Returns sources with which a node opens the database without migrating it.
+     *
+     * @throws SchemaException if the file cannot be read, or there are no such sources
+     */
+    public static List<SchemaSource> read(Path database) {
+        List<SchemaSource> sources;
+        try (Connection connection = SchemaMigration.openToRead(database)) {
+            connection.setAutoCommit(false);
+            sources = List.of(new SchemaSource("stored schema", origins(connection) + statements(connection)));
+        } catch (SQLException e) {
+            throw new SchemaException(
+                    "failed to read the schema of the database " + database + ": " + SqlErrors.reason(e), e);
+        }
+        if (!SchemaMigration.plan(database, sources, false).isEmpty()) {
+            throw new SchemaException("the database " + database + " differs from the schema that it was opened with");
+        }
+        return sources;
+    }
+
+    private static String origins(Connection connection) throws SQLException {
+        ClusterTables known = ClusterTables.read(connection);
+        return known.own().stream()
+                .flatMap(id -> known.find(id).stream())
+                .filter(table -> TableOrigin.of(table) != TableOrigin.APPLICATION)
+                .map(table -> "-- corrosion:" + TableOrigin.of(table).name().toLowerCase(Locale.ROOT) + " "
+                        + table.shape().name() + "\n")
+                .collect(Collectors.joining());
+    }
+
+    private static String statements(Connection connection) throws SQLException {
+        SchemaMemory memory = SchemaMemory.read(connection);
+        PresentSchema present = PresentSchema.read(connection);
+        // Earlier versions do not record which of their tables are still declared.
+        boolean marked = memory.entries().stream().anyMatch(entry -> memory.isDeclaredNow(entry.name()));
+        List<String> statements = new ArrayList<>();
+        for (String type : ORDER) {
+            for (SchemaMemory.Entry entry : memory.entries()) {
+                if (entry.type().equals(type)
+                        && !entry.name().startsWith(SchemaReader.EXPIRY_INDEX)
+                        && present.items().stream()
+                                .filter(item -> item.type().equals(type) && SqlNames.same(item.name(), entry.name()))
+                                .anyMatch(item -> !marked
+                                        || memory.isDeclaredNow(item.target())
+                                        || !memory.hasTable(item.target()))) {
+                    statements.add((type.equals("trigger")
+                                    ? UserTrigger.of(entry.sql()).asDeclared()
+                                    : entry.sql()) + "\n;\n");
+                }
+            }
+        }
+        return String.join("", statements);
+    }
+}
