@@ -70,6 +70,7 @@ class ModuleDependenciesTests {
             Map.entry(
                     "config",
                     Set.of(
+                            "dev.corrosion.client",
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.internal",
                             "dev.corrosion.spring.autoconfigure.startup.BootVersionCheck",

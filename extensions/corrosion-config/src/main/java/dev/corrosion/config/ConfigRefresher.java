@@ -1,26 +1,28 @@
 package dev.corrosion.config;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.Row;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.SyncState;
 import dev.corrosion.config.ConfigTable.Entry;
+import dev.corrosion.config.ConfigUpdates.Events;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
-import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
-import org.springframework.cloud.context.config.ContextRefreshedWithApplicationEvent;
-import org.springframework.cloud.context.refresh.ConfigDataContextRefresher;
-import org.springframework.cloud.context.refresh.ContextRefresher;
-import org.springframework.cloud.context.refresh.LegacyContextRefresher;
-import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
@@ -32,12 +34,10 @@ import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /**
- * Refreshes the environment through Spring Cloud when the imported rows have changed: {@code @ConfigurationProperties}
- * are rebound, and beans in {@code @RefreshScope} are created again. Active from when the application is ready until it
- * stops.
+ * Applies changes of the imported rows, from when the application is ready until it stops.
  *
- * <p>If a change cannot be applied because a document is malformed or a value is invalid, the environment remains
- * unchanged until the next change.
+ * <p>The application always has rows that the table had at one moment. While it rejects the table, later changes wait too: they may
+ * depend on the rejected one, and instances that met them in another order would differ.
  */
 final class ConfigRefresher implements SmartLifecycle {
 
@@ -47,48 +47,68 @@ final class ConfigRefresher implements SmartLifecycle {
     private static final Logger log = LoggerFactory.getLogger(ConfigRefresher.class);
 
     private final Corrosion corrosion;
-    private final boolean isFromPeer;
-    private final Map<ConfigSelection, List<Entry>> applied;
+    private final ConfigurableApplicationContext context;
+    private final ConfigurationPropertiesRebinder rebinder;
+    private final List<ConfigSelection> selections;
+    private final boolean followsTable;
+    private final RejectionReport report;
 
-    /** All rows by namespace, as far as they have been received. */
-    private final Map<String, List<Entry>> received = new ConcurrentHashMap<>();
+    /** Held during an update, which {@link #stop} must not wait for. Guards the next three fields. */
+    private final Object updating = new Object();
 
-    private volatile ContextRefresher refresher;
-    private boolean ready;
+    /** The rows that the application has, by namespace. */
+    private Map<String, List<Entry>> accepted;
+
+    /** The rows that were last accepted or rejected. */
+    private Map<String, List<Entry>> tried;
+
+    /** Whether the last update failed for a reason that may pass without a change of the table. */
+    private boolean mustRetry;
+
+    /** Whether the node may lack the rows, because the start has read them elsewhere. */
+    private volatile boolean lacksRows;
+
+    private volatile @Nullable Rejection rejection;
+    private volatile @Nullable ConfigUpdates updates;
     private @Nullable Disposable subscription;
 
-    /** @param loaded imported rows of the current environment */
-    ConfigRefresher(Corrosion corrosion, ContextRefresher refresher, LoadedConfig loaded) {
+    /** @param followsTable false if only a requested refresh reads the table */
+    ConfigRefresher(
+            Corrosion corrosion,
+            ConfigurableApplicationContext context,
+            ConfigurationPropertiesRebinder rebinder,
+            LoadedConfig loaded,
+            boolean followsTable) {
         this.corrosion = corrosion;
-        this.refresher = refresher;
-        this.isFromPeer = loaded.isFromPeer;
-        this.applied = new HashMap<>(loaded.imports());
+        this.context = context;
+        this.rebinder = rebinder;
+        this.selections = List.copyOf(loaded.selections);
+        this.followsTable = followsTable;
+        this.report = new RejectionReport(
+                corrosion, context.getEnvironment().getProperty("spring.application.name", "application"));
+        this.accepted = Map.copyOf(loaded.rows);
+        this.tried = accepted;
+        this.lacksRows = loaded.isFromPeer;
     }
 
     /** Starts to follow changes. Before this event, the environment is still being used to create beans. */
     @EventListener
     public synchronized void onReady(ApplicationReadyEvent event) {
-        ConfigurableApplicationContext context = event.getApplicationContext();
-        if (refresher
-                instanceof LegacyContextRefresher) { // of spring-cloud-starter-bootstrap; it does not load imports
-            ConfigDataContextRefresher ofImports = new ConfigDataContextRefresher(
-                    context,
-                    context.getBean(RefreshScope.class),
-                    context.getBean(RefreshAutoConfiguration.RefreshProperties.class));
-            ofImports.onApplicationEvent(
-                    new ContextRefreshedWithApplicationEvent(event.getSpringApplication(), event.getArgs(), context));
-            refresher = ofImports;
+        if (context.equals(event.getApplicationContext())) {
+            updates = new ConfigUpdates(event, rebinder);
+            start();
         }
-        ready = true;
-        start();
     }
 
     @Override
     public synchronized void start() {
-        if (ready && subscription == null) {
+        if (updates != null && subscription == null) {
             Scheduler thread = Schedulers.newSingle("corrosion-config", true);
             Disposable.Composite all = Disposables.composite();
-            applied.keySet().forEach(selection -> all.add(follow(selection, thread)));
+            if (followsTable) {
+                selections.forEach(selection -> all.add(follow(selection, thread)));
+            }
+            all.add(thread.schedulePeriodically(this::renew, 0, RejectionReport.RENEWAL.toSeconds(), TimeUnit.SECONDS));
             all.add(thread);
             subscription = all;
         }
@@ -99,6 +119,7 @@ final class ConfigRefresher implements SmartLifecycle {
         if (subscription != null) {
             subscription.dispose();
             subscription = null;
+            report.publish(null);
         }
     }
 
@@ -107,18 +128,66 @@ final class ConfigRefresher implements SmartLifecycle {
         return subscription != null;
     }
 
+    /**
+     * Loads all sources again. If the rows of the table are rejected, the other sources are applied without them.
+     *
+     * @return the changed keys; empty if the application is not ready yet
+     */
+    Optional<Set<String>> refresh(Events events) {
+        ConfigUpdates target = updates;
+        if (target == null) {
+            return Optional.empty();
+        }
+        synchronized (updating) {
+            Map<String, List<Entry>> rows = latest();
+            Optional<Set<String>> keys = rows.equals(accepted) ? Optional.empty() : update(rows, events);
+            if (keys.isEmpty()) {
+                keys = Optional.of(target.apply(accepted, events));
+            }
+            if (rows.equals(accepted)) {
+                tried = rows;
+                mustRetry = false;
+                setRejection(null);
+            }
+            return keys;
+        }
+    }
+
+    /** Applies the table unless it is rejected, and then runs a refresh that cannot be checked. Returns the keys of both. */
+    Set<String> withAcceptedRows(Supplier<Set<String>> refresh) {
+        synchronized (updating) {
+            Set<String> keys = new TreeSet<>();
+            Map<String, List<Entry>> rows = latest();
+            if (updates != null && !rows.equals(tried)) {
+                update(rows, Events.IF_CHANGED).ifPresent(keys::addAll);
+            }
+            keys.addAll(RowsOfRefresh.during(accepted, refresh));
+            return keys;
+        }
+    }
+
+    private Map<String, List<Entry>> latest() {
+        try {
+            return lacksRows ? tried : read();
+        } catch (CorrosionException e) {
+            log.warn("Refreshing with the last known rows of the table config: {}", e.getMessage());
+            return tried;
+        }
+    }
+
     private Disposable follow(ConfigSelection selection, Scheduler thread) {
         AtomicBoolean interrupted = new AtomicBoolean();
         return corrosion
                 .live(ConfigTable.query(selection.namespace()))
-                .delaySubscription(isFromPeer ? caughtUp(selection) : Flux.empty())
+                .delaySubscription(lacksRows ? caughtUp(selection) : Flux.empty())
                 .onBackpressureLatest()
                 .publishOn(thread, 1)
                 .doOnNext(rows -> {
                     if (interrupted.getAndSet(false)) {
                         log.info("Following changes of {} again", selection);
                     }
-                    apply(selection, rows);
+                    lacksRows = false;
+                    applyTable();
                 })
                 .retryWhen(Retry.backoff(Long.MAX_VALUE, FIRST_RETRY)
                         .maxBackoff(LAST_RETRY)
@@ -141,20 +210,75 @@ final class ConfigRefresher implements SmartLifecycle {
                         .isEmpty()));
     }
 
-    private void apply(ConfigSelection selection, List<Row> rows) {
-        List<Entry> all = rows.stream().map(Entry::of).toList();
-        received.put(selection.namespace(), all);
-        List<Entry> entries = all.stream().filter(selection::concerns).toList();
-        if (entries.equals(applied.put(selection, entries))) {
-            return;
+    /** Reads the rows itself: those of an event may be older than those that a requested refresh has applied. */
+    private void applyTable() {
+        synchronized (updating) {
+            Map<String, List<Entry>> rows = read();
+            if (mustRetry || !rows.equals(tried)) {
+                update(rows, Events.IF_CHANGED);
+            }
         }
+    }
+
+    private Map<String, List<Entry>> read() {
+        Map<String, List<Entry>> rows = new HashMap<>();
+        for (ConfigSelection selection : selections) {
+            rows.put(
+                    selection.namespace(),
+                    corrosion.query(ConfigTable.query(selection.namespace())).stream()
+                            .map(Entry::of)
+                            .filter(selection::concerns)
+                            .toList());
+        }
+        return rows;
+    }
+
+    /** Returns the changed keys, unless the rows were rejected. */
+    private Optional<Set<String>> update(Map<String, List<Entry>> rows, Events events) {
+        tried = rows;
         try {
-            Set<String> keys = RowsOfRefresh.during(received, refresher::refresh);
+            Set<String> keys = Objects.requireNonNull(updates).apply(rows, events);
             log.info("Applied configuration changes: {}", keys);
+            accepted = rows;
+            mustRetry = false;
+            setRejection(null);
+            return Optional.of(keys);
         } catch (RuntimeException e) {
+            mustRetry = !(e instanceof Rejection);
+            Rejection rejected = e instanceof Rejection known
+                    ? known
+                    : Rejection.of(e, changedKeys(rows), " while the sources were loaded, which is retried");
             log.error(
-                    "Failed to apply configuration changes; the configuration remains unchanged until the next change",
-                    e);
+                    "{}. This instance keeps its configuration, and applies no other change until this is corrected",
+                    rejected.getMessage());
+            setRejection(rejected);
+            return Optional.empty();
+        }
+    }
+
+    private Set<String> changedKeys(Map<String, List<Entry>> rows) {
+        Set<Entry> now = rows.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+        Set<Entry> before = accepted.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+        return Stream.concat(now.stream(), before.stream())
+                .filter(row -> now.contains(row) != before.contains(row))
+                .map(Entry::key)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private void renew() {
+        synchronized (updating) {
+            if (mustRetry) {
+                update(tried, Events.IF_CHANGED);
+            } else {
+                setRejection(rejection);
+            }
+        }
+    }
+
+    private synchronized void setRejection(@Nullable Rejection latest) {
+        rejection = latest;
+        if (subscription != null) {
+            report.publish(latest);
         }
     }
 }

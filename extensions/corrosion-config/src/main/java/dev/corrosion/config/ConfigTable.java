@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /** Replicated table {@code config}, which contains the configuration. */
 final class ConfigTable {
 
-    /** Schema of the table. */
+    /** Schema of the table, and of that of {@link RejectionReport}. */
     static final CorrosionSchema SCHEMA = new CorrosionSchema("corrosion-config", """
-            -- corrosion:library config
+            -- corrosion:library config config_rejections
             CREATE TABLE config (
                 -- @corrosion latest-write-wins
                 namespace TEXT NOT NULL DEFAULT 'default',
@@ -21,6 +21,14 @@ final class ConfigTable {
                 value TEXT,
                 format TEXT NOT NULL DEFAULT 'value',
                 PRIMARY KEY (namespace, application, profile, key)
+            );
+            CREATE TABLE config_rejections (
+                id TEXT NOT NULL PRIMARY KEY,
+                node_id TEXT,
+                instance TEXT,
+                keys TEXT,
+                reason TEXT,
+                valid_until INTEGER
             );
             """);
 

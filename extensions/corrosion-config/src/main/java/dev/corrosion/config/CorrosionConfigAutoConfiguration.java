@@ -10,12 +10,21 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 
 /** Auto-configuration that declares the table {@code config} and applies changes of imported rows. */
-@AutoConfiguration(after = {CorrosionAutoConfiguration.class, RefreshAutoConfiguration.class})
+@AutoConfiguration(
+        after = {
+            CorrosionAutoConfiguration.class,
+            RefreshAutoConfiguration.class,
+            ConfigurationPropertiesRebinderAutoConfiguration.class
+        })
 @ConditionalOnBooleanProperty(
         name = {"corrosion.enabled", "corrosion.config.enabled"},
         matchIfMissing = true)
@@ -28,15 +37,30 @@ public final class CorrosionConfigAutoConfiguration {
         return ConfigTable.SCHEMA;
     }
 
-    @Bean
-    @ConditionalOnBean(ContextRefresher.class)
-    @ConditionalOnBooleanProperty(name = "corrosion.config.refresh", matchIfMissing = true)
-    ConfigRefresher corrosionConfigRefresher(
-            Corrosion corrosion,
-            ObjectProvider<CorrosionDatabases> databases,
-            ContextRefresher refresher,
-            ObjectProvider<LoadedConfig> loaded) {
-        return new ConfigRefresher(
-                Databases.global(corrosion, databases), refresher, loaded.getIfAvailable(LoadedConfig::new));
+    /** An application that imports nothing from the table keeps Spring Cloud's way to refresh. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnBean({ContextRefresher.class, ConfigurationPropertiesRebinder.class, LoadedConfig.class})
+    static class Refresh {
+
+        @Bean
+        static RefreshPostProcessor corrosionRefreshPostProcessor(ConfigurableApplicationContext context) {
+            return new RefreshPostProcessor(context);
+        }
+
+        @Bean
+        ConfigRefresher corrosionConfigRefresher(
+                Corrosion corrosion,
+                ObjectProvider<CorrosionDatabases> databases,
+                ConfigurableApplicationContext context,
+                ConfigurationPropertiesRebinder rebinder,
+                CorrosionConfigProperties properties,
+                ObjectProvider<LoadedConfig> loaded) {
+            return new ConfigRefresher(
+                    Databases.global(corrosion, databases),
+                    context,
+                    rebinder,
+                    loaded.getIfAvailable(LoadedConfig::new),
+                    properties.refresh());
+        }
     }
 }

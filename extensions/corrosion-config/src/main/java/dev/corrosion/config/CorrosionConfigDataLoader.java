@@ -38,9 +38,11 @@ final class CorrosionConfigDataLoader implements ConfigDataLoader<ConfigImport> 
         ConfigurableBootstrapContext bootstrap = context.getBootstrapContext();
         LoadedConfig loaded = loaded(bootstrap);
         resource.source.fillLater(resource.overridden, binder -> read(resource, binder, loaded));
-        // Without a SpringApplication, no post-processor runs.
-        bootstrap.addCloseListener(event ->
-                resource.source.fill(Binder.get(event.getApplicationContext().getEnvironment())));
+        if (RowsOfRefresh.find(resource.namespace).isEmpty()) {
+            // Without a SpringApplication, no post-processor runs.
+            bootstrap.addCloseListener(event -> resource.source.fill(
+                    Binder.get(event.getApplicationContext().getEnvironment())));
+        }
         // The active profiles are determined before the table is read.
         return new ConfigData(
                 List.of(resource.overridden, resource.source),
@@ -66,7 +68,8 @@ final class CorrosionConfigDataLoader implements ConfigDataLoader<ConfigImport> 
         List<Entry> entries = RowsOfRefresh.find(resource.namespace).orElseGet(() -> copy.read(loaded)).stream()
                 .filter(selection::concerns)
                 .toList();
-        loaded.put(selection, entries);
+        loaded.selections.add(selection);
+        loaded.rows.put(resource.namespace, entries);
         log.info("Loaded " + entries.size() + " configuration rows from " + selection);
         return PropertySources.of(selection, entries, new Activation(resource.profiles, binder, log));
     }

@@ -15,8 +15,8 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
  * @param name Application names whose rows are read in addition to the rows for all applications. Rows of later names
  *     override those of earlier ones. Default: the value of spring.application.name.
  * @param refresh Whether to apply changes of the configuration while the application runs.
- * @param firstSyncTimeout Maximum time for a node without a local copy of the database to wait for a peer at startup. 0
- *     does not wait.
+ * @param firstSyncTimeout Maximum time for a node without a local copy of the database to wait for a peer at startup, and
+ *     for a node with one to catch up. 0 does not wait.
  */
 @ConfigurationProperties("corrosion.config")
 @Internal

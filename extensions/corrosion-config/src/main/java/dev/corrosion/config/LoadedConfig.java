@@ -1,23 +1,23 @@
 package dev.corrosion.config;
 
 import dev.corrosion.config.ConfigTable.Entry;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** Imported rows of the current environment, used to detect changes. Not thread-safe. */
+/** Rows that the start has imported. Not thread-safe. */
 final class LoadedConfig {
 
-    private final Map<ConfigSelection, List<Entry>> imports = new LinkedHashMap<>();
+    final Set<ConfigSelection> selections = new LinkedHashSet<>();
+
+    /** The rows of the selections, by namespace. */
+    final Map<String, List<Entry>> rows = new HashMap<>();
 
     /** Whether rows were read from the database of another application, so that the node may lack them. */
     boolean isFromPeer;
 
-    void put(ConfigSelection selection, List<Entry> entries) {
-        imports.put(selection, entries);
-    }
-
-    Map<ConfigSelection, List<Entry>> imports() {
-        return Map.copyOf(imports);
-    }
+    /** Whether the node has been opened to get the rows of its peers. Once is enough for all imports. */
+    boolean hasAskedPeers;
 }

@@ -18,13 +18,16 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 
 /**
- * Reads the table {@code config} from the agent, if the application has one, otherwise from the local database file. If there is none, the node is opened to receive the data
- * of a peer: once for each database, or at each start if the disk does not survive a restart. The schema then consists
- * of this table and the files from the configuration properties.
+ * Reads the table {@code config} from the agent, if the application has one, otherwise from the local database file. Before that, the
+ * node is opened to catch up with a peer. If there is no file, it waits longer and receives all data. Its schema then consists of this
+ * table and the files from the configuration properties.
  */
 final class LocalCopy {
 
     private static final String TABLE = "config";
+
+    /** Time for which a start with a copy waits for a peer to answer. */
+    private static final Duration PATIENCE = Duration.ofMillis(1200);
 
     private final ConfigImport resource;
     private final Binder binder;
@@ -70,7 +73,11 @@ final class LocalCopy {
             fetch();
             delete(incomplete);
             here = readFile(database);
+        } else if (!loaded.hasAskedPeers && !timeout.isZero()) {
+            catchUp();
+            here = readFile(database);
         }
+        loaded.hasAskedPeers = true;
         return here.orElse(List.of());
     }
 
@@ -127,6 +134,21 @@ final class LocalCopy {
                         ConfigTable.text(row.getString(3)),
                         row.getString(4),
                         ConfigTable.text(row.getString(5))));
+    }
+
+    /** No failure ends the start, since the application has a copy and its own node may open where this one does not. */
+    private void catchUp() {
+        String problem = "no peer has sent its changes in time";
+        try {
+            if (EarlyDatabase.catchUp(
+                    EarlyOptions.of(binder, application, resource.resources, ConfigTable.SCHEMA), PATIENCE, timeout)) {
+                return;
+            }
+        } catch (RuntimeException e) {
+            problem = e.getMessage();
+        }
+        log.warn("Starting with the local copy of the configuration, which may be out of date: " + problem
+                + ". Later changes are applied, except to values that are read only once");
     }
 
     private void fetch() {

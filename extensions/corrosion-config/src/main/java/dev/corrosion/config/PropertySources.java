@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
@@ -29,6 +30,8 @@ final class PropertySources {
 
     private static final String PROFILE_ORDER = "corrosion.config.profile-order";
     private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+    private static final Pattern POSITION = Pattern.compile("line \\d+, column \\d+");
 
     private PropertySources() {}
 
@@ -98,11 +101,20 @@ final class PropertySources {
                     .map(document -> activation.withoutConditions(document, true))
                     .toList();
         } catch (IOException | RuntimeException e) {
-            throw new CorrosionException(
-                    "Failed to parse document " + entry.describe() + " in table config as " + entry.format() + ": "
-                            + e.getMessage(),
-                    e);
+            throw new MalformedDocumentException(entry, fault(e));
         }
+    }
+
+    /** The messages of parsers quote the document, so only the position is taken from them. */
+    private static String fault(Exception failure) {
+        String message = String.valueOf(failure.getMessage());
+        return failure instanceof CorrosionException
+                ? message
+                : POSITION.matcher(message)
+                        .results()
+                        .reduce((first, last) -> last)
+                        .map(position -> "invalid syntax at " + position.group())
+                        .orElse(failure.getClass().getSimpleName());
     }
 
     /** Encodes a document as its loader expects it: YAML in UTF-8, properties in ISO 8859-1 with escapes. */

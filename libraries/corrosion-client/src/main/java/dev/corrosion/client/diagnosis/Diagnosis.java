@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** What is wrong with a node and with what it sees of its cluster, problems first. Only reads. Thread-safe. */
@@ -22,19 +23,21 @@ public final class Diagnosis {
     private static final Duration HEALTH_PATIENCE = Duration.ofMillis(200);
 
     private final Supplier<List<Finding>> services;
+    private final Supplier<List<Finding>> config;
 
-    private Diagnosis(Supplier<List<Finding>> services) {
-        this.services = services;
+    private Diagnosis(Corrosion corrosion, UnaryOperator<Supplier<List<Finding>>> reading) {
+        this.services = reading.apply(new ServiceFindings(corrosion));
+        this.config = reading.apply(new ConfigFindings(corrosion));
     }
 
     /** Returns a diagnosis that reads the catalogue each time. */
     public static Diagnosis current(Corrosion corrosion) {
-        return new Diagnosis(new ServiceFindings(corrosion));
+        return new Diagnosis(corrosion, UnaryOperator.identity());
     }
 
     /** Returns a diagnosis that reads the catalogue once in {@code interval} at most, and waits for it for {@code patience}. */
     public static Diagnosis recent(Corrosion corrosion, Duration interval, Duration patience) {
-        return new Diagnosis(new RecentFindings(new ServiceFindings(corrosion), interval, patience, System::nanoTime));
+        return new Diagnosis(corrosion, source -> new RecentFindings(source, interval, patience, System::nanoTime));
     }
 
     /** Returns a diagnosis that a large catalogue or busy readers do not delay. */
@@ -74,6 +77,9 @@ public final class Diagnosis {
             }
             if (status.tables().contains("services")) {
                 all.addAll(services.get());
+            }
+            if (status.tables().contains(ConfigFindings.TABLE)) {
+                config.get().stream().filter(finding -> !all.contains(finding)).forEach(all::add);
             }
         }
         all.sort(Comparator.comparing(finding -> !finding.problem()));

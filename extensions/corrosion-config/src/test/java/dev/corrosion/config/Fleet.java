@@ -1,0 +1,82 @@
+package dev.corrosion.config;
+
+import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Statement;
+import dev.corrosion.http.HttpApi;
+import dev.corrosion.http.HttpApiOptions;
+import dev.corrosion.http.server.HttpServer;
+import dev.corrosion.http.server.HttpServerOptions;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.stream.Stream;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
+
+/** A node on which configuration is written, and instances of the application {@code orders} that import it. */
+final class Fleet implements AutoCloseable {
+
+    final Corrosion peer;
+    private final int port;
+    private final Path directory;
+    private final Deque<Runnable> closers = new ArrayDeque<>();
+
+    Fleet(Path directory, String schema) {
+        this.directory = directory;
+        peer = Corrosion.open(CorrosionOptions.builder()
+                .database(directory.resolve("peer.db"))
+                .schema(schema)
+                .host("127.0.0.1")
+                .port(0)
+                .build());
+        port = peer.status().address().getPort();
+        closers.push(peer::close);
+    }
+
+    /** Sets values in one transaction; a key without a value is deleted. */
+    void set(String... assignments) {
+        peer.write(Stream.of(assignments)
+                .map(assignment -> assignment.split("=", 2))
+                .map(parts -> parts.length == 1
+                        ? Statement.of("DELETE FROM config WHERE key = ?", parts[0])
+                        : Statement.of("REPLACE INTO config (key, value) VALUES (?, ?)", parts[0], parts[1]))
+                .toArray(Statement[]::new));
+    }
+
+    /** Returns the argument that makes the peer the agent of an application. */
+    String agent() {
+        HttpApi api = new HttpApi(peer, HttpApiOptions.DEFAULT);
+        closers.push(api::close);
+        HttpServer server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
+        closers.push(server::close);
+        return "--corrosion.agent=http://127.0.0.1:" + server.address().getPort();
+    }
+
+    ConfigurableApplicationContext run(Class<?> beans, String... arguments) {
+        ConfigurableApplicationContext context = new SpringApplicationBuilder(App.class, beans)
+                .web(WebApplicationType.NONE)
+                .properties(
+                        "spring.application.name=orders",
+                        "spring.config.import=corrosion:",
+                        "corrosion.node.data-directory=" + directory.resolve("orders"),
+                        "corrosion.cluster.host=127.0.0.1",
+                        "corrosion.cluster.port=0",
+                        "corrosion.cluster.bootstrap=127.0.0.1:" + port)
+                .run(arguments);
+        closers.push(context::close);
+        return context;
+    }
+
+    @Override
+    public void close() {
+        closers.forEach(Runnable::run);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class App {}
+}
