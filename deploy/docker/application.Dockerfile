@@ -17,10 +17,8 @@ COPY --from=layers /build/layers/snapshot-dependencies/ ./
 COPY --from=layers /build/layers/application/ ./
 # Starts the application once, alone and without clients, to archive the classes that it loads: it then starts faster. If it
 # cannot start here within two minutes, for example without its database, the image has a smaller archive or none.
-RUN CORROSION_SECURITY_SECRET="$(head -c 24 /dev/urandom | base64)" CORROSION_CLUSTER_BOOTSTRAP= \
-    CORROSION_CLUSTER_HOST=127.0.0.1 CORROSION_CLUSTER_PORT=0 CORROSION_NODE_DATADIRECTORY=/tmp/once SERVER_PORT=0 \
-    timeout 120 java -Xlog:cds=off -Xlog:cds+dynamic=off -XX:ArchiveClassesAtExit=application.jsa -Dspring.context.exit=onRefresh \
-    -jar application.jar; rm -rf /tmp/once
+RUN timeout 120 java -Xlog:cds=off -Xlog:cds+dynamic=off -XX:ArchiveClassesAtExit=application.jsa -Dspring.context.exit=onRefresh \
+    -jar application.jar || true
 RUN install -d -o 10001 -g 10001 /data
 USER 10001:10001
 VOLUME /data

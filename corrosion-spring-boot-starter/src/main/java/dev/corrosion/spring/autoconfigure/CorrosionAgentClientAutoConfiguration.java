@@ -10,6 +10,7 @@ import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
 import dev.corrosion.spring.autoconfigure.settings.PropertyNames;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,10 +67,18 @@ public final class CorrosionAgentClientAutoConfiguration {
                     "Ignoring the schema files {}: tables are declared by the agent. Copy the files to its schema directory",
                     properties.schema().locations());
         }
-        return CorrosionClient.connect(options(
-                agent,
-                environment.getProperty("spring.application.name", "application"),
-                () -> bundles.getIfAvailable()));
+        return connect(agent, environment, bundles, UnaryOperator.identity());
+    }
+
+    private static CorrosionClient connect(
+            AgentProperties agent,
+            Environment environment,
+            ObjectProvider<SslBundles> bundles,
+            UnaryOperator<ClientOptions> change) {
+        String name = environment.getProperty("spring.application.name", "application");
+        return TrainingRun.isActive()
+                ? CorrosionClient.unconnected()
+                : CorrosionClient.connect(change.apply(options(agent, name, () -> bundles.getIfAvailable())));
     }
 
     /** A second session with the agent, which must hold the database. */
@@ -90,13 +99,7 @@ public final class CorrosionAgentClientAutoConfiguration {
                         "needs a node, but this application uses an agent: set it there");
         String name = database.all().get(0).name();
         NamedDatabases databases = new NamedDatabases(global);
-        databases.add(
-                name,
-                CorrosionClient.connect(options(
-                                agent,
-                                environment.getProperty("spring.application.name", "application"),
-                                () -> bundles.getIfAvailable())
-                        .withDatabase(name)));
+        databases.add(name, connect(agent, environment, bundles, options -> options.withDatabase(name)));
         return databases;
     }
 

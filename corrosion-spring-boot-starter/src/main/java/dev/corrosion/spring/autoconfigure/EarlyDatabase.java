@@ -24,7 +24,7 @@ import org.sqlite.SQLiteConfig;
 
 /**
  * Access to the node's database before the application context exists, for configuration that is stored in it. During
- * ahead-of-time processing the database is neither opened nor read, because its content only matters at run time.
+ * ahead-of-time processing and training runs the database is neither opened nor read, because its content only matters at run time.
  */
 @Internal
 public final class EarlyDatabase {
@@ -77,9 +77,9 @@ public final class EarlyDatabase {
         return read(database, table, query.sql(), parameters, PlainSql::row);
     }
 
-    /** Returns whether ahead-of-time processing is running, in which no file must be created. */
+    /** Returns whether this is ahead-of-time processing or a training run, which must leave no file and contact nobody. */
     public static boolean isBuildTime() {
-        return SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING);
+        return SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING) || TrainingRun.isActive();
     }
 
     /**

@@ -64,10 +64,13 @@ public final class EarlyOptions {
     }
 
     /**
-     * Returns the database files to read where neither an agent nor a peer may be contacted: in a test its own, in development mode
+     * Returns the database files to read where neither an agent nor a peer may be contacted: in a test and in a build its own, in development mode
      * those of the running applications and then its own. They need not exist. Otherwise the list is empty.
      */
     public static List<Path> localDatabases(Binder binder) {
+        if (EarlyDatabase.isBuildTime()) {
+            return List.of(database(binder)); // which is not read either
+        }
         Optional<Path> ofTest = TestIsolation.privateDatabase(binder);
         if (ofTest.isPresent()) {
             return List.of(ofTest.get());

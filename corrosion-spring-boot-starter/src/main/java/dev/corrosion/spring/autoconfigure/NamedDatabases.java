@@ -62,7 +62,7 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
         try {
             for (DatabaseProperties.Held held : named.all()) {
                 String name = held.name();
-                String bundle = held.bundle();
+                String bundle = TrainingRun.isActive() ? null : held.bundle();
                 if (bundle != null) {
                     BundlePasswords.requireResolved(Binder.get(context.getEnvironment()), bundle);
                 }
@@ -84,7 +84,8 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
                                 .acceptedSecrets(held.acceptedSecrets())
                                 .certificates(certificates);
                     }
-                    NamedNode node = new NamedNode(database, besideGlobal(options, application, global));
+                    NamedNode node = new NamedNode(
+                            database, besideGlobal(TrainingRun.confine(options, name), application, global));
                     databases.nodes.put(name, node);
                     return start(name, node, name.equals(named.own()), opener);
                 };

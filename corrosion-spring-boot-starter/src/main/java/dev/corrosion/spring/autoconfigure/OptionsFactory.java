@@ -3,6 +3,7 @@ package dev.corrosion.spring.autoconfigure;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.IpNetwork;
+import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
@@ -78,7 +79,7 @@ final class OptionsFactory {
         files.read(properties.schema().locations()).forEach(options::schema);
         contributed.forEach(schema -> options.schema(schema.name(), schema.sql()));
         String bundle = properties.security().bundle();
-        if (bundle != null) {
+        if (bundle != null && !TrainingRun.isActive()) {
             options.certificates(new BundleCertificates(bundle, bundles.get()));
         }
         try {
@@ -88,7 +89,8 @@ final class OptionsFactory {
                             .map(CorrosionProperties.WriteRule::rule)
                             .toList());
             customizers.forEach(customizer -> customizer.customize(options));
-            CorrosionOptions configured = options.build();
+            CorrosionOptions configured =
+                    TrainingRun.confine(options, DatabaseNames.GLOBAL).build();
             if (configured.secured() || !configured.cluster().bootstrap().isEmpty()) {
                 DataDirectories.leaveDevelopmentMode(configured.database());
             }

@@ -86,6 +86,11 @@ final class AgentLink implements AutoCloseable {
         }
     }
 
+    /** Returns whether {@link #start} has not been called. */
+    boolean isUnused() {
+        return thread.getState() == Thread.State.NEW;
+    }
+
     private synchronized CorrosionException unreachable() {
         return failure instanceof Handshake.RefusedException refused
                 ? refused

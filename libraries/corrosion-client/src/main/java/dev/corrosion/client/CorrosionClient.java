@@ -96,6 +96,12 @@ public final class CorrosionClient implements Corrosion {
         return start(new AgentLink(options, true));
     }
 
+    /** Returns a client that never connects, for a start that must contact nobody. Queries return no rows, and writes fail at once. */
+    @Internal
+    public static CorrosionClient unconnected() {
+        return new CorrosionClient(new AgentLink(EmptyAgent.OPTIONS, false), true);
+    }
+
     private static CorrosionClient start(AgentLink link) {
         link.start();
         return new CorrosionClient(link, true);
@@ -109,7 +115,7 @@ public final class CorrosionClient implements Corrosion {
     /** Returns the identity of the agent's node, which changes when the client continues with another agent. */
     @Override
     public ActorId actorId() {
-        return welcome().actorId();
+        return link.isUnused() ? EmptyAgent.STATUS.actorId() : welcome().actorId();
     }
 
     /** Returns the agent that is used, and waits for one if there is none. */
@@ -124,6 +130,9 @@ public final class CorrosionClient implements Corrosion {
 
     /** Returns the address of this machine from which the agent is used; empty if there is no connection. */
     public Optional<InetAddress> localAddress() {
+        if (link.isUnused()) {
+            return Optional.of(InetAddress.getLoopbackAddress());
+        }
         return link.localAddress();
     }
 
@@ -235,6 +244,9 @@ public final class CorrosionClient implements Corrosion {
 
     @Override
     public List<Row> query(Statement statement) {
+        if (link.isUnused()) {
+            return List.of();
+        }
         List<Operation.Rows> parts = all(new Operation.Query(stored(statement)), Operation.Rows.class);
         return parts.size() == 1
                 ? parts.get(0).rows()
@@ -356,7 +368,7 @@ public final class CorrosionClient implements Corrosion {
     /** Returns the status of the agent's node. */
     @Override
     public NodeStatus status() {
-        return one(new Operation.Status(), NodeStatus.class);
+        return link.isUnused() ? EmptyAgent.STATUS : one(new Operation.Status(), NodeStatus.class);
     }
 
     @Internal

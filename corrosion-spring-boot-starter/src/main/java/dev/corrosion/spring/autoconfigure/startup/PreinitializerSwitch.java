@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure.startup;
 
+import dev.corrosion.spring.autoconfigure.EarlyDatabase;
 import dev.corrosion.spring.autoconfigure.OnLocalNodeCondition;
 import dev.corrosion.spring.autoconfigure.TestIsolation;
 import org.springframework.boot.EnvironmentPostProcessor;
@@ -21,6 +22,7 @@ final class PreinitializerSwitch implements EnvironmentPostProcessor, Ordered {
     @Override
     public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
         boolean hasNode = environment.getProperty("corrosion.enabled", Boolean.class, true)
+                && !EarlyDatabase.isBuildTime()
                 && TestIsolation.of(environment).isEmpty()
                 && !OnLocalNodeCondition.usesAgent(environment);
         NodePreinitializer.prepareFor(hasNode ? environment : null);
