@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
@@ -207,11 +206,12 @@ class ChangeTests {
 
     @Test
     void wrappedDataSourceIsLeftAlone() {
-        run("--store.url=jdbc:sqlite:first");
+        run();
         apply("unrelated=x");
+        assertThat(app.getBean(Store.class).getUrl()).isEqualTo("jdbc:sqlite:first");
         apply("store.login-timeout=7");
         assertThat(app.getBean(Wrapping.class).store.getLoginTimeout()).isEqualTo(1);
-        assertThat(app.getBean(Wrapping.class).store.closed).isFalse();
+        assertThat(BeanCopies.unwrap(app.getBean(Store.class))).isSameAs(app.getBean(Wrapping.class).store);
         assertHealthy();
     }
 
@@ -286,7 +286,9 @@ class ChangeTests {
         @Bean
         @ConfigurationProperties("store")
         Store store() {
-            return new Store();
+            Store store = new Store();
+            store.setUrl("jdbc:sqlite:first");
+            return store;
         }
 
         @Bean
@@ -361,9 +363,9 @@ class ChangeTests {
         }
     }
 
-    static class Store extends SQLiteDataSource implements AutoCloseable {
+    static class Store extends SQLiteDataSource {
 
-        final AtomicBoolean closed = new AtomicBoolean();
+        private int timeout = 1;
 
         @Override
         public int getLoginTimeout() {
@@ -373,13 +375,6 @@ class ChangeTests {
         @Override
         public void setLoginTimeout(int seconds) {
             timeout = seconds;
-        }
-
-        private int timeout = 1;
-
-        @Override
-        public void close() {
-            closed.set(true);
         }
     }
 
