@@ -29,6 +29,13 @@ final class LocalCopy {
     /** Time for which a start with a copy waits for a peer to answer. */
     private static final Duration PATIENCE = Duration.ofMillis(1200);
 
+    private static final Duration NO_LIMIT = Duration.ofDays(1);
+
+    private static final String BLANK = """
+            SELECT NOT EXISTS (SELECT 1 FROM config)
+                AND (EXISTS (SELECT 1 FROM __corrosion_meta WHERE name = 'joining')
+                    OR NOT EXISTS (SELECT 1 FROM __corrosion_meta WHERE name = 'clustered'))""";
+
     private final ConfigImport resource;
     private final Binder binder;
     private final @Nullable String application;
@@ -74,7 +81,7 @@ final class LocalCopy {
             delete(incomplete);
             here = readFile(database);
         } else if (!loaded.hasAskedPeers && !timeout.isZero()) {
-            catchUp();
+            catchUp(isBlank(database));
             here = readFile(database);
         }
         loaded.hasAskedPeers = true;
@@ -136,31 +143,51 @@ final class LocalCopy {
                         ConfigTable.text(row.getString(5))));
     }
 
-    /** No failure ends the start, since the application has a copy and its own node may open where this one does not. */
-    private void catchUp() {
+    /** Returns whether the database has no configuration and has never had the data of a peer, as one that a build left in an image. */
+    private static boolean isBlank(Path database) {
+        return EarlyDatabase.read(database, TABLE, BLANK, List.of(), row -> row.getBoolean(1))
+                .orElse(List.of())
+                .contains(true);
+    }
+
+    /**
+     * No failure ends a start that has a copy, since the application's own node may open where this one does not. A blank database is no
+     * copy, so it waits for a peer as a new one does.
+     */
+    private void catchUp(boolean blank) {
         String problem = "no peer has sent its changes in time";
+        CorrosionOptions unanswered = null;
         try {
-            if (EarlyDatabase.catchUp(
-                    EarlyOptions.of(binder, application, resource.resources, ConfigTable.SCHEMA), PATIENCE, timeout)) {
+            CorrosionOptions options = EarlyOptions.of(binder, application, resource.resources, ConfigTable.SCHEMA);
+            if (EarlyDatabase.catchUp(options, blank ? timeout : PATIENCE, blank ? NO_LIMIT : timeout)) {
                 return;
             }
+            unanswered = options;
         } catch (RuntimeException e) {
             problem = e.getMessage();
         }
-        log.warn("Starting with the local copy of the configuration, which may be out of date: " + problem
-                + ". Later changes are applied, except to values that are read only once");
+        if (blank && unanswered != null) {
+            lackFirstCopy(unanswered);
+        } else {
+            log.warn("Starting with the local copy of the configuration, which may be out of date: " + problem
+                    + ". Later changes are applied, except to values that are read only once");
+        }
     }
 
     private void fetch() {
         CorrosionOptions options = EarlyOptions.of(binder, application, resource.resources, ConfigTable.SCHEMA);
         if (!EarlyDatabase.fetch(options, timeout)) {
-            String what = "No configuration received from a peer within "
-                    + timeout.toMillis() + " ms (seed nodes "
-                    + options.cluster().bootstrap() + "), and there is no local copy";
-            if (!resource.optional) {
-                throw new NoFirstCopyException(what);
-            }
-            log.warn(what + "; starting without it and applying changes later");
+            lackFirstCopy(options);
         }
+    }
+
+    private void lackFirstCopy(CorrosionOptions options) {
+        String what = "No configuration received from a peer within "
+                + timeout.toMillis() + " ms (seed nodes "
+                + options.cluster().bootstrap() + "), and there is no local copy";
+        if (!resource.optional) {
+            throw new NoFirstCopyException(what);
+        }
+        log.warn(what + "; starting without it and applying changes later");
     }
 }

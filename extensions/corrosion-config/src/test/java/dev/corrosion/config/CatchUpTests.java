@@ -73,6 +73,21 @@ class CatchUpTests {
     }
 
     @Test
+    @Tag("long")
+    void databaseOfAnImageThatNeverMetItsClusterIsNoCopy() {
+        fleet.run(Beans.class, "--corrosion.cluster.bootstrap=").close();
+        fleet.set("pool.size=1");
+        for (int start = 0; start < 2; start++) {
+            assertThatThrownBy(() -> fleet.run(
+                            Beans.class,
+                            "--corrosion.cluster.bootstrap=127.0.0.1:1",
+                            "--corrosion.config.first-sync-timeout=200ms"))
+                    .hasStackTraceContaining("there is no local copy");
+        }
+        assertThat(fleet.run(Beans.class).getBean(Pool.class).size()).isEqualTo(1);
+    }
+
+    @Test
     void standaloneNodeDoesNotWait(CapturedOutput output) {
         String[] alone = {"--corrosion.cluster.bootstrap=", "--corrosion.security.secret=a secret of this test only"};
         fleet.run(Beans.class, alone).close();
