@@ -58,6 +58,12 @@ public final class AbsentNodeReaper implements AutoCloseable {
     /** Must be shorter than the time after which membership forgets nodes that are down. */
     private static final Duration KEPT_REAP_AFTER = Duration.ofHours(6);
 
+    /** Must be longer than the time for which the clients of Eureka's API may look for another agent, with a usual lease. */
+    private static final Duration EUREKA_REAP_AFTER = Duration.ofMinutes(20);
+
+    /** Condition for rows of {@code checks}. Those of Eureka's agents have to outlast their nodes, and expire by themselves. */
+    private static final String OF_INSTANCE = "kind <> '" + CatalogTables.EUREKA_AGENT + "'";
+
     /** The present node that started on the machine of a node when that went away, or later. */
     private static final String SUCCESSOR = """
             SELECT later.id FROM corrosion_members gone JOIN corrosion_members later
@@ -140,7 +146,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
         });
         if (lowest) {
             absentSince.forEach((node, since) -> {
-                Duration retention = retention(nodes.standing(node, null, false));
+                Duration retention = retention(node, nodes.standing(node, null, false));
                 if (!since.plus(retention).isAfter(now)) {
                     remove(node, retention);
                 }
@@ -192,15 +198,20 @@ public final class AbsentNodeReaper implements AutoCloseable {
                 || (node != null && (node.standing() == Standing.UP || node.standing() == Standing.SUSPECT));
     }
 
-    private Duration retention(Standing standing) {
-        return standing == Standing.KEPT && reapAfter.compareTo(KEPT_REAP_AFTER) < 0 ? KEPT_REAP_AFTER : reapAfter;
+    private Duration retention(String node, Standing standing) {
+        Statement leases = Statement.of(
+                "SELECT 1 FROM services WHERE node_id = ? AND source = ? LIMIT 1", node, CatalogTables.EUREKA);
+        Duration least = standing == Standing.KEPT
+                ? KEPT_REAP_AFTER
+                : corrosion.query(leases).isEmpty() ? Duration.ZERO : EUREKA_REAP_AFTER;
+        return reapAfter.compareTo(least) < 0 ? least : reapAfter;
     }
 
     private void remove(String node, Duration absence) {
         log.info("Deleting the catalogue rows of node {}, which has been absent for at least {}", node, absence);
         corrosion.write(
                 Statement.of(
-                        "DELETE FROM checks WHERE node_id = ? OR instance_id IN"
+                        "DELETE FROM checks WHERE node_id = ? AND " + OF_INSTANCE + " OR instance_id IN"
                                 + " (SELECT instance_id FROM services WHERE node_id = ?)",
                         node,
                         node),
@@ -225,9 +236,8 @@ public final class AbsentNodeReaper implements AutoCloseable {
 
     private Set<String> nodesWithRows() {
         return corrosion
-                .query(
-                        Statement.of(
-                                "SELECT node_id FROM services UNION SELECT node_id FROM machines UNION SELECT node_id FROM checks"))
+                .query(Statement.of("SELECT node_id FROM services UNION SELECT node_id FROM machines "
+                        + "UNION SELECT node_id FROM checks WHERE " + OF_INSTANCE))
                 .stream()
                 .map(row -> String.valueOf(row.get(0)))
                 .collect(Collectors.toCollection(HashSet::new));

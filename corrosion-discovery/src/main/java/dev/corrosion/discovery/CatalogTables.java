@@ -13,7 +13,8 @@ import java.util.Locale;
  *
  * <p>Instances with {@code source = 'client'} were registered by applications that use the node as their agent, those with
  * {@code source = 'api'} through Consul's API. Both survive a restart of the node; see {@link Standing#SUSPECT}.
- * Those with {@code source = 'eureka'} have a lease, and do not depend on the state of their node.
+ * Those with {@code source = 'eureka'} have a lease, and do not depend on the state of their node. A node that has clients of
+ * Eureka's API also has a row in {@code checks} without an instance; see {@link #EUREKA_AGENT}.
  *
  * <p>{@code service_instances} adds two columns to each instance: {@code standing}, its {@link Standing} as seen by
  * this node, and {@code callable}, whether it has a valid host and port. {@code healthy_instances} contains the
@@ -31,6 +32,9 @@ public final class CatalogTables {
 
     /** Value of the column {@code source} for instances of Eureka's API, whose clients can turn to any node. */
     public static final String EUREKA = "eureka";
+
+    /** Value of {@code checks.kind} in the row by which a node announces that it has clients of Eureka's API. */
+    public static final String EUREKA_AGENT = "agent";
 
     /** Key in the column {@code metadata} for the fields that only Consul's API has. Consul reserves keys with this prefix. */
     public static final String CONSUL_FIELDS = "consul-fields";

@@ -56,6 +56,31 @@ class AbsentNodeReaperTests {
         cluster.close();
     }
 
+    @Test
+    void keepsInstancesOfEurekaUntilTheirClientsHaveFoundAnotherAgent() {
+        String id = remoteNode.actorId().toString();
+        cluster.join(3, START);
+        cluster.write(
+                ServiceRows.set("orders:1", "source = 'eureka'"),
+                Statement.of(
+                        "INSERT INTO checks (instance_id, check_id, node_id, kind) VALUES ('eureka-api:default', ?, ?, 'agent')",
+                        id,
+                        id));
+        cluster.state(remoteNode, Member.State.DOWN);
+        reaper.check();
+
+        advance(Duration.ofMinutes(19));
+        reaper.check();
+        assertThat(cluster.query(Statement.of("SELECT 1 FROM healthy_instances WHERE service = 'orders'")))
+                .hasSize(1);
+
+        advance(Duration.ofMinutes(1));
+        reaper.check();
+        assertThat(rows()).hasSize(1);
+        assertThat(cluster.query(Statement.of("SELECT 1 FROM checks WHERE kind = 'agent'")))
+                .hasSize(1);
+    }
+
     private List<?> rows() {
         return cluster.query(Statement.of("SELECT node_id FROM services UNION ALL SELECT node_id FROM machines"
                 + " UNION ALL SELECT node_id FROM checks"));

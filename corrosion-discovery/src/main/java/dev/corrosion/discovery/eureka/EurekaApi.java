@@ -82,7 +82,13 @@ public final class EurekaApi implements ApiExtension, SmartLifecycle {
         Leases leases = new Leases(clock);
         Registry registry = new Registry(corrosion, namespace, leases, listing, InstantSource.system());
         this.changes = new Changes(registry, listing, leases, InstantSource.system());
-        LeaseMonitor monitor = new LeaseMonitor(registry, listing, leases, namespace, !bridgeUrls.isEmpty());
+        LeaseMonitor monitor = new LeaseMonitor(
+                registry,
+                listing,
+                leases,
+                new Agents(corrosion, namespace, InstantSource.system()),
+                namespace,
+                !bridgeUrls.isEmpty());
         RepeatedTask monitoring = new RepeatedTask(
                 "check the leases of Eureka's API",
                 () -> catalog.followsCluster() ? monitor.check(catalog.current(), used) : monitor.pause());

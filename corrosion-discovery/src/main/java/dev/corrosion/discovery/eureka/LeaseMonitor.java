@@ -16,8 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the instances whose lease has expired, and keeps the rows of the others in order. The instances of an absent node stay
- * for the duration of their lease, in which their clients find another server. Not thread-safe.
+ * Removes the instances whose lease has expired, and keeps the rows of the others in order. Not thread-safe.
+ *
+ * <p>A client that sends its heartbeat to a machine that drops packets takes minutes to find another server, and any client may choose
+ * that machine at any time. So while an agent is absent, all leases are extended: those of its instances, and those of this node.
  */
 final class LeaseMonitor {
 
@@ -34,6 +36,7 @@ final class LeaseMonitor {
     private final Registry registry;
     private final Listing listing;
     private final Leases leases;
+    private final Agents agents;
     private final String namespace;
     private final boolean bridges;
 
@@ -41,13 +44,15 @@ final class LeaseMonitor {
     private Map<String, Long> absentSince = Map.of();
 
     private List<List<Registration>> leased = List.of();
+    private List<String> absentAgents = List.of();
     private long revision;
 
     /** @param bridges whether this node runs a bridge, and so keeps its copies even while Eureka does not answer */
-    LeaseMonitor(Registry registry, Listing listing, Leases leases, String namespace, boolean bridges) {
+    LeaseMonitor(Registry registry, Listing listing, Leases leases, Agents agents, String namespace, boolean bridges) {
         this.registry = registry;
         this.listing = listing;
         this.leases = leases;
+        this.agents = agents;
         this.namespace = namespace;
         this.bridges = bridges;
     }
@@ -58,26 +63,26 @@ final class LeaseMonitor {
      * @param used whether the listing has had clients. A node that has nothing to do with Eureka does not keep one
      */
     Duration check(Catalog catalog, boolean used) {
-        leases.tick();
+        Duration suspended = leases.tick();
         boolean changed = catalog.revision() != revision;
         revision = catalog.revision();
         if (used || !leased.isEmpty() || (changed && hasLeases(catalog))) {
             listing.update(catalog);
             leased = changed ? listing.leased() : leased;
         }
+        Agents.View known = leased.isEmpty() ? Agents.View.NONE : agents.read();
+        noteAbsent(known.absent(catalog));
         Map<String, Long> absent = new HashMap<>();
         List<Statement> marks = new ArrayList<>();
         for (List<Registration> rows : leased) {
             for (Registration row : rows) {
                 if (registry.owns(row)) {
-                    leases.assume(row.instance(), Registry.timeout(row.instance(), row.origin()));
-                    if (bridges && row.origin() == Registration.Origin.COPY) {
-                        leases.renew(row.name());
-                    }
+                    keepLease(row, known, suspended);
                 } else if (row.state() != State.EXPIRED && !isPresent(catalog, row.node())) {
                     long since = absent.computeIfAbsent(
                             row.node(), node -> absentSince.getOrDefault(node, leases.time() + delay(catalog)));
-                    Duration timeout = Registry.timeout(row.instance(), row.origin());
+                    Duration timeout = Registry.timeout(row.instance(), row.origin())
+                            .plus(row.origin() == Registration.Origin.CLIENT ? Leases.MAX_EXTENSION : Duration.ZERO);
                     if (leases.time() - since > timeout.toMillis() && marks.size() < MAX_MARKED) {
                         marks.add(mark(catalog, row));
                     }
@@ -94,7 +99,35 @@ final class LeaseMonitor {
         leased.stream()
                 .filter(this::needsRepair)
                 .forEach(rows -> repair(rows.get(0).name()));
+        if (used && !known.announced()) {
+            agents.announce();
+        }
         return leased.isEmpty() ? IDLE : BUSY;
+    }
+
+    private void noteAbsent(List<String> now) {
+        if (!absentAgents.containsAll(now)) {
+            log.info(
+                    "Extending the leases of Eureka's API by up to {} minutes, since their clients may be waiting for the absent agents {}",
+                    Leases.MAX_EXTENSION.toMinutes(),
+                    now);
+        }
+        absentAgents = now;
+    }
+
+    /** The other agents have waited for the client while this node was stopped or suspended, so it must not end that early. */
+    private void keepLease(Registration row, Agents.View known, Duration suspended) {
+        boolean assumed = leases.assume(row.instance(), Registry.timeout(row.instance(), row.origin()));
+        if (row.origin() == Registration.Origin.COPY) {
+            if (bridges) {
+                leases.renew(row.name());
+            }
+        } else if (!known.others().isEmpty()) {
+            Duration absence = assumed && agents.isOfEarlierRun(row) ? Leases.MAX_BACKOFF : suspended;
+            if (!absentAgents.isEmpty() || !absence.isZero()) {
+                leases.extend(row.name(), absence);
+            }
+        }
     }
 
     /** Takes the place of a check while the catalogue is not being updated. */

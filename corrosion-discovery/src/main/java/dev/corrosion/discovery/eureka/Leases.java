@@ -23,8 +23,18 @@ final class Leases {
     /** The most time that passes between two ticks. */
     static final Duration MAX_STEP = Duration.ofSeconds(2);
 
+    /**
+     * The most by which a lease is extended. Spring's client waits 180 s for a server that drops packets, and doubles its pause after
+     * each failure. With the usual interval, it tries 30, 120, 270, 540 and 870 s after its last success, each time with the first
+     * server of a list that it shuffles every 5 minutes.
+     */
+    static final Duration MAX_EXTENSION = Duration.ofMinutes(15);
+
+    /** The longest time between two of those attempts. */
+    static final Duration MAX_BACKOFF = Duration.ofSeconds(330);
+
     /** @param confirmedUntil by the clock, which also runs without ticks; in the past if the lease is only assumed */
-    private record Lease(long renewed, long timeout, long confirmedUntil, long size) {}
+    private record Lease(long renewed, long timeout, long extension, long confirmedUntil, long size) {}
 
     private final InstantSource clock;
     private final Map<Name, Lease> leases = new HashMap<>();
@@ -42,9 +52,13 @@ final class Leases {
         return timeAtLastTick + Math.min(clock.millis() - lastTick, MAX_STEP.toMillis());
     }
 
-    synchronized void tick() {
+    /** Returns for how long the time of the leases has stood still since the last tick. */
+    synchronized Duration tick() {
+        long now = clock.millis();
+        long lost = Math.max(0, now - lastTick - MAX_STEP.toMillis());
         timeAtLastTick = time();
-        lastTick = clock.millis();
+        lastTick = now;
+        return Duration.ofMillis(lost);
     }
 
     /** @throws OverloadedException if there is no room for an instance; its client then tries another server */
@@ -60,16 +74,32 @@ final class Leases {
     synchronized void begin(Instance instance, Duration timeout, boolean confirmed) {
         end(instance.name());
         Lease lease = new Lease(
-                time(), timeout.toMillis(), confirmed ? clock.millis() + timeout.toMillis() : 0, size(instance));
+                time(), timeout.toMillis(), 0, confirmed ? clock.millis() + timeout.toMillis() : 0, size(instance));
         leases.put(instance.name(), lease);
         size += lease.size();
     }
 
-    /** Begins a lease for an instance of an earlier run, unless it has one. */
-    synchronized void assume(Instance instance, Duration timeout) {
-        if (!leases.containsKey(instance.name())) {
+    /** Begins a lease for an instance of an earlier run, unless it has one. Returns whether it had none. */
+    synchronized boolean assume(Instance instance, Duration timeout) {
+        boolean isNew = !leases.containsKey(instance.name());
+        if (isNew) {
             begin(instance, timeout, false);
         }
+        return isNew;
+    }
+
+    /**
+     * Gives more time to a client that may be waiting for an agent right now, until its next heartbeat. If that agent returns, the
+     * client pauses for about as long as it has failed.
+     *
+     * @param absence time for which this node itself has not answered, which the lease has not counted
+     */
+    synchronized void extend(Name name, Duration absence) {
+        leases.computeIfPresent(name, (same, lease) -> {
+            long wanted = 2 * (time() - lease.renewed()) + Math.min(2 * absence.toMillis(), MAX_BACKOFF.toMillis());
+            long extension = Math.min(Math.max(wanted, lease.extension()), MAX_EXTENSION.toMillis());
+            return new Lease(lease.renewed(), lease.timeout(), extension, lease.confirmedUntil(), lease.size());
+        });
     }
 
     /** Returns false if there is no lease, or it has expired. */
@@ -78,7 +108,7 @@ final class Leases {
         if (lease == null || isExpired(lease)) {
             return false;
         }
-        leases.put(name, new Lease(time(), lease.timeout(), clock.millis() + lease.timeout(), lease.size()));
+        leases.put(name, new Lease(time(), lease.timeout(), 0, clock.millis() + lease.timeout(), lease.size()));
         return true;
     }
 
@@ -99,16 +129,14 @@ final class Leases {
     }
 
     synchronized List<Name> expired() {
-        long now = time();
         return leases.entrySet().stream()
-                .filter(lease ->
-                        now - lease.getValue().renewed() > lease.getValue().timeout())
+                .filter(lease -> isExpired(lease.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     private boolean isExpired(Lease lease) {
-        return time() - lease.renewed() > lease.timeout();
+        return time() - lease.renewed() > lease.timeout() + lease.extension();
     }
 
     private static long size(Instance instance) {

@@ -131,7 +131,7 @@ class EurekaClusterTests {
 
     @Tag("long")
     @Test
-    void keepsInstancesOfDeadAgentForTheirLease() {
+    void keepsInstancesOfDeadAgentForTheirExtendedLease() {
         first.register("orders", "running", Map.of());
         first.register("orders", "dead", Map.of());
         second.register("orders", "other", Map.of("leaseInfo", Map.of("durationInSecs", 3600)));
@@ -145,6 +145,7 @@ class EurekaClusterTests {
             assertThat(agent.healthy()).containsExactly("dead", "other", "running");
             assertThat(agent.statuses().values()).containsExactly("UP", "UP", "UP");
         });
+        agents.forEach(agent -> agent.pass(Leases.MAX_EXTENSION));
         outliveLease(second, "running");
 
         settle();
@@ -162,7 +163,7 @@ class EurekaClusterTests {
         settle();
         isolateFirst();
 
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < 4 + Leases.MAX_EXTENSION.dividedBy(HEARTBEAT); i++) {
             first.status("PUT", "apps/orders/minority");
             second.status("PUT", "apps/stock/majority");
             agents.forEach(agent -> agent.pass(HEARTBEAT));
