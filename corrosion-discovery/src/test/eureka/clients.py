@@ -147,8 +147,15 @@ def kill_an_agent(processes, options):
     wait_until("the other clients notice it", lambda: all(last.port not in other() for other in others))
 
 
+def originals(eureka):
+    """Returns the applications with instances that are no copies, which step 6 of the guide looks for."""
+    listed = json.loads(send(eureka.port, "GET", "/eureka/apps", None, {"Accept": "application/json"})[1])["applications"]["application"]
+    return {app["name"] for app in listed for instance in app["instance"] if "corrosion.copy" not in instance.get("metadata", {})}
+
+
 def migrate(processes, options):
-    eureka = processes.jar("eureka", options.eureka, "--eureka.server.response-cache-update-interval-ms=3000")
+    eureka = processes.jar("eureka", options.eureka, "--eureka.server.response-cache-update-interval-ms=3000",
+                           "--spring.application.name=eureka", "--eureka.client.register-with-eureka=true")
     wait_until("Eureka answers", lambda: send(eureka.port, "GET", "/eureka/apps")[0] == 200)
     old, jars, traffic = url(eureka.port), options.applications, Traffic()
     running = [start(processes, jars[i % len(jars)], old) for i in range(max(2, len(jars)))]
@@ -183,7 +190,9 @@ def migrate(processes, options):
     move(0, old)
     for number in range(len(running)):
         move(number, new)
-    wait_until("no copies are left", lambda: not query(agents[0], "SELECT 1 FROM checks WHERE definition ->> 'copy'"))
+    wait_until("Eureka has only copies and itself", lambda: originals(eureka) == {"EUREKA"})
+    wait_until("no other copies are left", lambda: not query(
+        agents[0], "SELECT 1 FROM checks WHERE definition ->> 'copy' AND definition ->> 'app' <> 'EUREKA'"))
     restart_agents()
     eureka.kill()
     traffic.go_on(25)
