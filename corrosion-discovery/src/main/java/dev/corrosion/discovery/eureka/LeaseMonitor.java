@@ -99,7 +99,7 @@ final class LeaseMonitor {
         leased.stream()
                 .filter(this::needsRepair)
                 .forEach(rows -> repair(rows.get(0).name()));
-        if (used && !known.announced()) {
+        if (used && !known.announced() && catalog.nodes().size() > 1) {
             agents.announce();
         }
         return leased.isEmpty() ? IDLE : BUSY;
