@@ -5,7 +5,6 @@ import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogTables;
-import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.Columns;
 import java.time.Duration;
@@ -45,13 +44,9 @@ final class Agents {
 
         static final View NONE = new View(List.of(), true);
 
-        /** Returns the other agents that do not answer. Suspects count, since a short lease may end before they are down. */
         List<String> absent(Catalog catalog) {
             return others.stream()
-                    .filter(id -> {
-                        Catalog.Node node = catalog.nodes().get(id);
-                        return node == null || node.standing() != Standing.UP;
-                    })
+                    .filter(id -> !LeaseMonitor.isPresent(catalog, id))
                     .toList();
         }
     }
