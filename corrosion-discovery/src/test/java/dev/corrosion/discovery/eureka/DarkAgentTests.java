@@ -93,9 +93,11 @@ class DarkAgentTests {
         second.register("orders", "b", Map.of());
         settle();
         cluster.isolate(cluster.node(0));
-        agents.forEach(DarkAgentTests::awaitDown);
+        awaitDown(first, 2);
+        agents.subList(1, 3).forEach(agent -> awaitDown(agent, 1));
         pass(130);
         cluster.heal();
+        agents.forEach(agent -> awaitDown(agent, 0));
         settle();
 
         pass(140);
@@ -163,13 +165,12 @@ class DarkAgentTests {
     private void killFirst() {
         agents.remove(0).close();
         cluster.kill(cluster.node(0));
-        agents.forEach(DarkAgentTests::awaitDown);
+        agents.forEach(agent -> awaitDown(agent, 1));
     }
 
-    private static void awaitDown(TestEurekaNode agent) {
-        await().until(() -> !agent.node
-                .query(Statement.of("SELECT 1 FROM corrosion_members WHERE state = 'DOWN'"))
-                .isEmpty());
+    /** Asks the catalogue, which the leases follow. */
+    private static void awaitDown(TestEurekaNode agent, int nodes) {
+        await().until(() -> agent.absentNodes() == nodes);
     }
 
     private void pass(int seconds) {

@@ -7,6 +7,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.consul.CatalogReader;
 import dev.corrosion.discovery.consul.CatalogView;
@@ -145,6 +146,13 @@ final class TestEurekaNode implements AutoCloseable {
             }
         }
         return statuses;
+    }
+
+    long absentNodes() {
+        Catalog now = catalog.current();
+        return now.nodes().keySet().stream()
+                .filter(id -> !LeaseMonitor.isPresent(now, id))
+                .count();
     }
 
     /** Returns the IDs that other callers get, once for each row. */
