@@ -20,7 +20,16 @@
   <dependencies>
     <dependency>
       <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-core</artifactId>
+    </dependency>
+    <!--
+      The application brings the starter, with or without the node. Maven keeps only one path to it, and gives the scope of
+      the application to all that lies below that path, so a second path would change the production jar.
+    -->
+    <dependency>
+      <groupId>dev.corrosion</groupId>
       <artifactId>corrosion-spring-boot-starter</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
