@@ -37,7 +37,8 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Keeps the context of a test away from the cluster and the files of the application: a property source overrides the properties that
- * lead there, unless the test sets them itself.
+ * lead there, unless the test sets them itself. Others may add sources in front of it at any time, so it takes the first place again
+ * whenever Corrosion chooses between node and agent, or binds its properties.
  */
 @Internal
 public final class TestIsolation {
@@ -45,6 +46,11 @@ public final class TestIsolation {
     private static final Logger log = LoggerFactory.getLogger(TestIsolation.class);
     private static final String SOURCE = "corrosionTestIsolation";
     private static final String DYNAMIC_SOURCE = "Dynamic Test Properties";
+    private static final String INLINED_SOURCE = "Inlined Test Properties";
+
+    /** Sources of {@code TestPropertyValues}, which initializers of tests use. */
+    private static final Set<String> VALUES_SOURCES = Set.of("test", "test-systemEnvironment");
+
     private static final String ENABLED = "corrosion.test.isolated";
 
     /** Has this object as its value, for code that has only a binder. */
@@ -66,9 +72,12 @@ public final class TestIsolation {
     /** Sources of annotations and arguments of the test. */
     private final List<PropertySource<?>> ofTest;
 
+    /** The sources that the overrides hide, as of the last update. */
+    private Iterable<ConfigurationPropertySource> hidden = List.of();
+
     private volatile @Nullable Path database;
 
-    /** Adds the property source. Dynamic properties, and what initializers add later, take precedence. */
+    /** Adds the property source. Only dynamic properties take precedence. */
     TestIsolation(ConfigurableEnvironment environment, Class<?> test) {
         MergedAnnotations annotations = MergedAnnotations.search(MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
                 .withEnclosingClasses(TestContextAnnotationUtils::searchEnclosingClass)
@@ -86,6 +95,8 @@ public final class TestIsolation {
                         .equals("DEFINED_PORT");
         MutablePropertySources sources = environment.getPropertySources();
         this.ofTest = beforeSystemProperties(environment)
+                .dropWhile(source ->
+                        sources.contains(INLINED_SOURCE) && !source.getName().equals(INLINED_SOURCE))
                 .filter(source -> !source.getName().equals("spring.application.json"))
                 .toList();
         overrides.put(SELF, this);
@@ -98,9 +109,11 @@ public final class TestIsolation {
         return Path.of(System.getProperty("java.io.tmpdir"), "corrosion-test-" + UUID.randomUUID());
     }
 
-    /** Returns the isolation of an environment, unless it is not that of a test or the test has switched it off. */
+    /** Returns the isolation of an environment, unless it is not that of a test or the test has switched it off. It is updated first. */
     public static Optional<TestIsolation> of(Environment environment) {
-        return find(Binder.get(environment)).filter(TestIsolation::isEnabled);
+        Optional<TestIsolation> found = find(Binder.get(environment));
+        found.ifPresent(TestIsolation::update);
+        return found.filter(TestIsolation::isEnabled);
     }
 
     static Optional<TestIsolation> find(Binder binder) {
@@ -173,6 +186,7 @@ public final class TestIsolation {
         Map<String, Object> values = new HashMap<>(Map.of(SELF, this));
         ignored.clear();
         if (isEnabled()) {
+            takeFirstPlace();
             Map<String, String> always = Map.of(
                     AGENT,
                     "",
@@ -201,6 +215,21 @@ public final class TestIsolation {
         }
         overrides.putAll(values);
         overrides.keySet().retainAll(values.keySet());
+    }
+
+    /** Dynamic properties stay in front, since their values may not exist yet. */
+    private void takeFirstPlace() {
+        MutablePropertySources sources = environment.getPropertySources();
+        List<PropertySource<?>> others = sources.stream()
+                .filter(source -> !Set.of(SOURCE, DYNAMIC_SOURCE).contains(source.getName()))
+                .filter(source -> !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
+                .toList();
+        PropertySource<?> own = sources.get(SOURCE);
+        if (own != null && !others.isEmpty() && sources.precedenceOf(others.get(0)) < sources.precedenceOf(own)) {
+            sources.addFirst(own);
+            Optional.ofNullable(sources.get(DYNAMIC_SOURCE)).ifPresent(sources::addFirst);
+        }
+        hidden = ConfigurationPropertySources.from(others);
     }
 
     /** Returns the values for properties that are replaced only if they are set. */
@@ -264,11 +293,7 @@ public final class TestIsolation {
 
     private List<ConfigurationProperty> properties(String name) {
         List<ConfigurationProperty> found = new ArrayList<>();
-        List<PropertySource<?>> hidden = environment.getPropertySources().stream()
-                .dropWhile(source -> !source.getName().equals(SOURCE))
-                .skip(1)
-                .toList();
-        for (ConfigurationPropertySource source : ConfigurationPropertySources.from(hidden)) {
+        for (ConfigurationPropertySource source : hidden) {
             for (String form : List.of(name, name + "[0]")) {
                 ConfigurationProperty property = source.getConfigurationProperty(ConfigurationPropertyName.of(form));
                 if (property != null) {
@@ -281,7 +306,10 @@ public final class TestIsolation {
 
     private boolean isOfTest(ConfigurationProperty property) {
         ConfigurationPropertySource source = property.getSource();
-        return (source != null && ofTest.contains(source.getUnderlyingSource())) || TestCode.isOriginOf(property);
+        return (source != null
+                        && source.getUnderlyingSource() instanceof PropertySource<?> named
+                        && (ofTest.contains(named) || VALUES_SOURCES.contains(named.getName())))
+                || TestCode.isOriginOf(property);
     }
 
     /** Records the database of the node, which a refresh reads. */

@@ -1,7 +1,10 @@
 package dev.corrosion.spring.autoconfigure;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -18,6 +21,19 @@ final class TestIsolationCustomizerFactory implements ContextCustomizerFactory {
         return new Customizer();
     }
 
+    /** Updates the isolation just before properties of Corrosion are bound, whatever has changed the environment until then. */
+    private record BeforeBinding(TestIsolation isolation) implements InstantiationAwareBeanPostProcessor {
+
+        @Override
+        public @Nullable Object postProcessBeforeInstantiation(Class<?> type, String name) {
+            if (type.getName().startsWith("dev.corrosion.")
+                    && type.isAnnotationPresent(ConfigurationProperties.class)) {
+                isolation.update();
+            }
+            return null;
+        }
+    }
+
     /** All are equal, so tests share their contexts. */
     private record Customizer() implements ContextCustomizer {
 
@@ -28,6 +44,7 @@ final class TestIsolationCustomizerFactory implements ContextCustomizerFactory {
                     .filter(found -> found.belongsTo(environment))
                     .orElseGet(() -> new TestIsolation(environment, configuration.getTestClass()));
             isolation.update();
+            context.getBeanFactory().addBeanPostProcessor(new BeforeBinding(isolation));
             if (context.getBeanFactory() instanceof DefaultSingletonBeanRegistry beans) {
                 // Registered first, and therefore destroyed after the node.
                 beans.registerDisposableBean("corrosionTestFiles", isolation::deleteFiles);

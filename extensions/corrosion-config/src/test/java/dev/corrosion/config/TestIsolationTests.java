@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,16 +34,25 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.autoconfigure.json.JsonTest;
 import org.springframework.boot.test.context.ConfigDataApplicationContextInitializer;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.cloud.bootstrap.config.PropertySourceLocator;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
 import org.springframework.test.context.ActiveProfiles;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -56,6 +66,7 @@ class TestIsolationTests {
     private static final String FOLDER = "isolation.folder";
     private static final String AGENT_URL = "isolation.agent";
     private static final String SEED = "isolation.seed";
+    private static final String LATE = "isolation.late";
     private static final String AGENT = "corrosion.agent=${" + AGENT_URL + "}";
     private static final String SEEDS = "corrosion.cluster.bootstrap[0]=${" + SEED + "}";
     private static final Statement GREETING = Statement.of("SELECT value FROM config");
@@ -82,7 +93,7 @@ class TestIsolationTests {
 
     @AfterEach
     void close() {
-        List.of(FOLDER, AGENT_URL, SEED).forEach(System::clearProperty);
+        List.of(FOLDER, AGENT_URL, SEED, LATE).forEach(System::clearProperty);
         server.close();
         api.close();
         production.close();
@@ -306,6 +317,96 @@ class TestIsolationTests {
         } finally {
             System.clearProperty("corrosion.agent");
         }
+    }
+
+    /** Returns a source of the application with the property of {@link #LATE}. */
+    private static MapPropertySource lateSource() {
+        String[] property = System.getProperty(LATE).split("=", 2);
+        return new MapPropertySource("late", Map.of(property[0], property[1]));
+    }
+
+    /** What a config server is to the bootstrap context of Spring Cloud. */
+    static class Locator implements PropertySourceLocator {
+        @Override
+        public PropertySource<?> locate(Environment environment) {
+            return lateSource();
+        }
+    }
+
+    @TestPropertySource(
+            properties = {
+                "spring.cloud.bootstrap.enabled=true",
+                "spring.cloud.bootstrap.sources=dev.corrosion.config.TestIsolationTests$Locator"
+            })
+    static class WithBootstrapContext extends Plain {}
+
+    static class AddsSource implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+        @Override
+        public void initialize(ConfigurableApplicationContext context) {
+            context.getEnvironment().getPropertySources().addFirst(lateSource());
+        }
+    }
+
+    @ContextConfiguration(initializers = AddsSource.class)
+    static class WithInitializer extends Plain {}
+
+    @Configuration(proxyBeanMethods = false)
+    static class SourceBean {
+        @Bean
+        static BeanFactoryPostProcessor addsSource(ConfigurableEnvironment environment) {
+            return beans -> environment.getPropertySources().addFirst(lateSource());
+        }
+    }
+
+    @ContextConfiguration(classes = SourceBean.class)
+    static class WithPostProcessor extends Plain {}
+
+    static Stream<Arguments> ignoresSourcesThatAreAddedLater() {
+        return withAgentAndSeeds(WithBootstrapContext.class, WithInitializer.class, WithPostProcessor.class);
+    }
+
+    @ParameterizedTest
+    @MethodSource
+    @Tag("long")
+    void ignoresSourcesThatAreAddedLater(Class<?> test, String cluster) throws IOException {
+        System.setProperty(LATE, cluster);
+        run(test, "", context -> {
+            assertThat(context.getBean(CorrosionOptions.class).cluster().bootstrap())
+                    .isEmpty();
+            context.getBean(Corrosion.class).write(Statement.of("DELETE FROM config"));
+        });
+        assertUntouched();
+    }
+
+    static class SetsAgent implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+        @Override
+        public void initialize(ConfigurableApplicationContext context) {
+            TestPropertyValues.of(AGENT).applyTo(context);
+        }
+    }
+
+    @ContextConfiguration(initializers = SetsAgent.class)
+    static class NamesAgentInInitializer extends Plain {}
+
+    static class NamesAgentDynamically extends WithInitializer {
+        @DynamicPropertySource
+        static void agent(DynamicPropertyRegistry properties) {
+            properties.add("corrosion.agent", () -> System.getProperty(AGENT_URL));
+        }
+    }
+
+    @TestPropertySource(properties = AGENT)
+    static class NamesAgentWithBootstrapContext extends WithBootstrapContext {}
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {NamesAgentInInitializer.class, NamesAgentDynamically.class, NamesAgentWithBootstrapContext.class
+            })
+    @Tag("long")
+    void agentOfTheTestWinsOverSourcesThatAreAddedLater(Class<?> test) throws IOException {
+        System.setProperty(LATE, "corrosion.agent=not an address");
+        run(test, "", context -> assertThat(context.getBean(Corrosion.class).query(GREETING))
+                .hasSize(1));
     }
 
     private void run(Class<?> test, String cluster, Consumer<ApplicationContext> body) throws IOException {
