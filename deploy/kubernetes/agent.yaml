@@ -1,23 +1,10 @@
-# An agent on each machine, for applications without a node of their own. Change the image. Create the secrets once:
+# An agent on each machine, for applications without a node of their own. Change the image, and apply seeds.yaml first.
+# If your agents have their data in /var/lib/corrosion, read "Upgrade agents" in docs/containers.md before you apply this file.
+# Create the secrets once:
 #   kubectl create secret generic corrosion --from-literal=secret="$(openssl rand -base64 32)" \
 #     --from-literal=agent-token="$(openssl rand -base64 32)"
 # Tables of your own are optional:
 #   kubectl create configmap corrosion-schema --from-file=schema/
-# Seed nodes: the name resolves to all agents.
-apiVersion: v1
-kind: Service
-metadata:
-  name: corrosion
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    corrosion: node
-  ports:
-    - name: cluster
-      port: 8787
-      protocol: UDP
----
 # Leads to the agent on the same machine.
 apiVersion: v1
 kind: Service
@@ -31,6 +18,7 @@ spec:
     - name: http
       port: 8788
       targetPort: http
+      appProtocol: tcp                # a service mesh must not parse the sessions of clients as HTTP
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -67,6 +55,11 @@ spec:
         - name: permissions           # fsGroup does not apply to a directory of the host
           image: registry.example.com/corrosion-agent:1
           command: [chown, "10001:10001", /data]
+          env:
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
           securityContext:
             runAsNonRoot: false
             runAsUser: 0
@@ -78,10 +71,15 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
+              subPathExpr: $(POD_NAMESPACE)
       containers:
         - name: agent
           image: registry.example.com/corrosion-agent:1
           env:
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
             - name: CORROSION_NODE_NAME
               valueFrom:
                 fieldRef:
@@ -140,13 +138,14 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
+              subPathExpr: $(POD_NAMESPACE)
             - name: schema
               mountPath: /etc/corrosion/schema
               readOnly: true
       volumes:
         - name: data
           hostPath:
-            path: /var/lib/corrosion
+            path: /var/lib/corrosion-namespaces   # a directory for each, so that their clusters stay apart
             type: DirectoryOrCreate
         - name: schema
           configMap:

@@ -1,22 +1,7 @@
-# An application whose pods are nodes of the cluster. Change the names and the image. Several applications share the
-# Service "corrosion" and the label "corrosion: node". Create the secret once:
+# An application whose pods are nodes of the cluster. Change the names and the image. Apply seeds.yaml first: its Service
+# finds the pods by the label "corrosion: node". Create the secret once:
 #   kubectl create secret generic corrosion --from-literal=secret="$(openssl rand -base64 32)"
 # The probes need the dependency spring-boot-starter-actuator in the application.
-# Seed nodes: the name resolves to the pods, also to those that are still starting.
-apiVersion: v1
-kind: Service
-metadata:
-  name: corrosion
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    corrosion: node
-  ports:
-    - name: cluster
-      port: 8787
-      protocol: UDP
----
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -72,7 +57,7 @@ spec:
               path: /actuator/health/liveness
               port: http
             periodSeconds: 1
-            failureThreshold: 120
+            failureThreshold: 120     # seconds; with corrosion.database.name, more than its first copy takes
           livenessProbe:
             httpGet:
               path: /actuator/health/liveness

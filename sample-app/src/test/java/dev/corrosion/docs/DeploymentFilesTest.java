@@ -27,8 +27,8 @@ class DeploymentFilesTest {
 
     private static final Pattern SECRET_KEY = Pattern.compile("--from-literal=([a-z-]+)=");
 
-    /** Read by the start script of the agent. */
-    private static final Set<String> OTHER_VARIABLES = Set.of("CORROSION_JAVA_OPTIONS");
+    /** Read by the start script of the agent, and by Kubernetes. */
+    private static final Set<String> OTHER_VARIABLES = Set.of("CORROSION_JAVA_OPTIONS", "POD_NAMESPACE");
 
     static Stream<Path> manifests() throws IOException {
         return files("kubernetes");
@@ -94,6 +94,11 @@ class DeploymentFilesTest {
     @MethodSource("manifests")
     void selectorsFindPods(Path file) {
         List<KubernetesManifest> all = KubernetesManifest.read(file);
+        if (!file.endsWith("client.yaml")) {
+            all = Stream.of(all, read("seeds.yaml"), file.endsWith("seeds.yaml") ? read("application.yaml") : all)
+                    .flatMap(List::stream)
+                    .toList();
+        }
         Set<String> labels = all.stream()
                 .flatMap(manifest -> labels(manifest, "spec.template.metadata.labels"))
                 .collect(Collectors.toSet());
@@ -117,6 +122,38 @@ class DeploymentFilesTest {
         assertThat(agents.text("spec.updateStrategy.rollingUpdate.maxSurge"))
                 .as("a second agent cannot open the same directory")
                 .containsExactly("0");
+    }
+
+    @Test
+    void agentsOfEachNamespaceHaveTheirOwnDirectory() {
+        for (String containers : List.of("spec.template.spec.initContainers", "spec.template.spec.containers")) {
+            assertThat(ofAgents(containers + ".volumeMounts.subPathExpr")).containsExactly("$(POD_NAMESPACE)");
+            assertThat(ofAgents(containers + ".env.name")).contains("POD_NAMESPACE");
+            assertThat(ofAgents(containers + ".env.valueFrom.fieldRef.fieldPath"))
+                    .contains("metadata.namespace");
+        }
+    }
+
+    @Test
+    void serviceMeshLeavesTheSessionsOfClientsAlone() {
+        assertThat(ofAgents("spec.ports.appProtocol")).containsExactly("tcp");
+    }
+
+    @Test
+    void deletingOneFileDeletesNothingOfAnother() throws IOException {
+        assertThat(manifests()
+                        .flatMap(file -> KubernetesManifest.read(file).stream())
+                        .map(manifest -> manifest.kind() + " " + manifest.name()))
+                .doesNotHaveDuplicates();
+        assertThat(read("seeds.yaml")).extracting(KubernetesManifest::name).containsExactly("corrosion");
+    }
+
+    private static List<KubernetesManifest> read(String file) {
+        return KubernetesManifest.read(DEPLOY.resolve("kubernetes").resolve(file));
+    }
+
+    private static Stream<String> ofAgents(String path) {
+        return read("agent.yaml").stream().flatMap(manifest -> manifest.text(path));
     }
 
     private static Stream<String> labels(KubernetesManifest manifest, String path) {
