@@ -95,7 +95,7 @@ final class DevelopmentMode implements CorrosionOpener {
                     PROPERTY);
         } else {
             log.info(
-                    "Development mode: this application shares services and tables with your other applications on this machine. Set corrosion.cluster.bootstrap and corrosion.security.secret for production, or {}=false to run alone",
+                    "Development mode: this application shares services and tables with your other applications on this machine, but not with an agent. Set corrosion.agent to use one, corrosion.cluster.bootstrap and corrosion.security.secret for production, or {}=false to run alone",
                     PROPERTY);
         }
         try {

@@ -54,6 +54,9 @@ class ReadyMessage {
                 !environment.getProperty("corrosion.cluster.bootstrap", "").isBlank()
                         || environment.containsProperty("corrosion.cluster.bootstrap[0]");
         if (!hasSeeds && corrosion.status().address().getAddress().isLoopbackAddress()) {
+            log.info(
+                    "Applications without settings run their own nodes and do not see the data of this agent. To connect one, set corrosion.agent={} in it",
+                    address);
             log.info("Other machines cannot reach this node. To form a cluster, set corrosion.security.secret and"
                     + " corrosion.cluster.bootstrap in corrosion.yaml");
         }

@@ -69,7 +69,7 @@ final class StatusCommand extends AgentCommand {
     private int runOne(CorrosionClient client, NodeStatus status) {
         Report report = report(client, status);
         if (output.isForPeople()) {
-            describe(report);
+            describe(report, client);
         } else {
             output.print(COLUMNS, List.of(row(report)));
         }
@@ -118,7 +118,7 @@ final class StatusCommand extends AgentCommand {
         return findings;
     }
 
-    private void describe(Report report) {
+    private void describe(Report report, CorrosionClient client) {
         NodeStatus status = report.status();
         print("node", status.name() + " (" + status.actorId() + ") at " + AddressText.of(status.address()));
         print(
@@ -126,6 +126,14 @@ final class StatusCommand extends AgentCommand {
                 "for " + Durations.text(Duration.between(status.startedAt(), Instant.now())) + ", version "
                         + status.software());
         print("cluster", nodes(status));
+        if (status.members().isEmpty()) {
+            client.connection()
+                    .agent()
+                    .ifPresent(url -> print(
+                            "note",
+                            "Applications see this data only if they set corrosion.agent=" + url
+                                    + " or join this cluster. Without settings, they run nodes of their own."));
+        }
         print("data", data(status, report.state()));
         report.databases().forEach(database -> print("database", database));
         report.findings().forEach(finding -> print(finding.problem() ? "PROBLEM" : "warning", finding.text()));

@@ -98,6 +98,7 @@ class CommandTests {
                 .satisfies(result -> assertThat(result.out())
                         .contains("first (")
                         .contains("1 node")
+                        .contains("only if they set corrosion.agent=http://127.0.0.1:")
                         .contains("All is well."));
         assertThat(agent.run("status", "--all", "--csv").out())
                 .contains("first,127.0.0.1:")
