@@ -69,6 +69,38 @@ class ReturningClusterTest {
         assertThat(saved()).isEmpty();
     }
 
+    /** The parts merge in either direction, depending on which has the smaller horizon. */
+    @ParameterizedTest
+    @CsvSource({"1, 4", "4, 1"})
+    void rowThatAnOldCopyHasBroughtToNewClusterStaysDeleted(int oldDeletions, int newDeletions) {
+        a.seeds = List.of();
+        cluster.start(SCHEMA, a, b);
+        cluster.write(a, "INSERT INTO t VALUES ('deleted', 1), ('kept', 1)");
+        cluster.stop(b);
+        cluster.write(a, "DELETE FROM t WHERE k = 'deleted'");
+        collect(a, oldDeletions);
+        cluster.stop(a);
+        c.seeds = List.of();
+        cluster.start(SCHEMA, c);
+        collect(c, newDeletions);
+        a.seeds = List.of("127.0.0.1:" + c.address.getPort());
+        b.seeds = a.seeds;
+        cluster.start(SCHEMA, b);
+        assertThat(world.runUntil(() -> has(c, "deleted"), Scenario.CONVERGENCE))
+                .isTrue();
+
+        cluster.start(SCHEMA, a);
+
+        assertSettlesWith("[kept, 1]");
+    }
+
+    private void collect(Machine machine, int deletions) {
+        for (int i = 0; i < deletions; i++) {
+            world.write(machine, "INSERT INTO t VALUES ('brief" + i + "', 0)", "DELETE FROM t WHERE v = 0");
+        }
+        cluster.passRetention();
+    }
+
     @Test
     void rowsInColumnsAndTablesThatTheLastHolderDoesNotDeclareSurvive() {
         String wider = "CREATE TABLE t (k TEXT PRIMARY KEY, v, w); CREATE TABLE added (k TEXT PRIMARY KEY, v);";

@@ -116,7 +116,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
     }
 
     private void checkDeletedHere(Change change) throws SQLException {
-        if (change.cl() > here.floor(change.table()) || listed(change) != null) {
+        if (!rule.mayBeDeletedHere(change) || listed(change) != null) {
             return;
         }
         Found own = mine.find(change.table(), change.pk());

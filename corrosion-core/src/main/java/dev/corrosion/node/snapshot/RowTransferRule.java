@@ -11,6 +11,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +30,12 @@ final class RowTransferRule {
     /** The changes of the row are not merged. */
     static final long DROPPED = -1;
 
-    /** Separates the time in the timestamp of a raised row from the causal length that the row had before. */
-    private static final char RAISED_FROM = '/';
+    /**
+     * Timestamp of a raised row: the time, the causal length that the row had at first, and the actor and version that had created
+     * it, if these were known. A timestamp may be any text (T1).
+     */
+    private static final Pattern RAISED = Pattern.compile(
+            "(-?[0-9]+)/([0-9]{1,18})(?:/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/([0-9]{1,18}))?");
 
     private final ActorId self;
     private final TransferSide here;
@@ -70,6 +76,9 @@ final class RowTransferRule {
             long raised = (Math.max(shifted, Math.max(there.floor(table), theirs.cl())) | 1) + deleted;
             return raised == mine.cl() ? UNCHANGED : raised;
         }
+        if (hasSeenFirstLife(there, mine) && firstLength(mine) <= Math.max(there.floor(table), theirs.cl())) {
+            return DROPPED; // it was raised in a third cluster, which did not know of the deletion
+        }
         return mine.cl() > there.floor(table) || (!mine.lives() && theirs.cl() > 0) ? UNCHANGED : DROPPED;
     }
 
@@ -87,9 +96,37 @@ final class RowTransferRule {
 
     /** Returns the causal length that a live row had before it was raised; 0 if it was not. */
     private static long raisedFrom(Found row) {
+        Matcher raised = raised(row);
+        return raised == null ? 0 : Long.parseLong(raised.group(2));
+    }
+
+    private static @Nullable Matcher raised(Found row) {
         Origin creation = row.creation();
-        int separator = creation == null || !row.lives() ? -1 : creation.ts().indexOf(RAISED_FROM);
-        return creation == null || separator < 0 ? 0 : number(creation.ts().substring(separator + 1));
+        Matcher raised = creation == null || !row.lives() ? null : RAISED.matcher(creation.ts());
+        return raised != null && raised.matches() ? raised : null;
+    }
+
+    /** Returns the transaction that had created a row before it was raised, if it was; null if that is unknown. */
+    private static @Nullable Origin firstCreation(Found row) {
+        Matcher raised = raised(row);
+        if (raised == null) {
+            return row.creation();
+        }
+        return raised.group(3) == null
+                ? null
+                : new Origin(ActorId.parse(raised.group(3)), Long.parseLong(raised.group(4)), raised.group(1));
+    }
+
+    /** Returns whether a row was raised, and a side has had it before that. */
+    private static boolean hasSeenFirstLife(TransferSide side, Found row) {
+        Origin first = firstCreation(row);
+        return raisedFrom(row) > 0 && first != null && side.holds(first);
+    }
+
+    /** Returns whether this node's side may have deleted the row of a change of the snapshot. */
+    boolean mayBeDeletedHere(Change change) {
+        return change.cl() <= here.floor(change.table())
+                || RAISED.matcher(change.ts()).matches();
     }
 
     private static long firstLength(Found row) {
@@ -100,7 +137,7 @@ final class RowTransferRule {
     /** Returns whether this node's side may have deleted a row of the snapshot, and dropped its tombstone. */
     boolean isDeletedHere(String table, Found mine, Found theirs) {
         return theirs.lives()
-                && theirs.cl() <= here.floor(table)
+                && (hasSeenFirstLife(here, theirs) ? firstLength(theirs) : theirs.cl()) <= here.floor(table)
                 && (mine.cl() == 0 || here.isCollectable(table, mine))
                 && !isNewTo(here, theirs);
     }
@@ -118,6 +155,7 @@ final class RowTransferRule {
     private boolean isNewTo(TransferSide side, Found row) {
         Origin creation = row.creation();
         return (creation == null ? strangers : !mayHaveSeen(side, creation))
+                && !hasSeenFirstLife(side, row)
                 && row.writers().stream().noneMatch(writer -> mayHaveSeen(side, writer));
     }
 
@@ -126,7 +164,7 @@ final class RowTransferRule {
         if (side.holds().containsKey(origin.actor()) || origin.actor().equals(self)) {
             return side.holds(origin);
         }
-        int separator = origin.ts().indexOf(RAISED_FROM);
+        int separator = origin.ts().indexOf('/');
         return side.horizon().mayHaveForgottenActors()
                 && number(separator < 0 ? origin.ts() : origin.ts().substring(0, separator))
                         < side.horizon().generationStart() - 2 * retention.toMillis();
@@ -181,7 +219,9 @@ final class RowTransferRule {
     List<Change> record(
             String table, byte[] pk, long cl, Found mine, Found theirs, long version, long firstSeq, Instant now) {
         boolean lives = cl % 2 == 1;
-        String ts = now.toEpochMilli() + (lives ? "" + RAISED_FROM + firstLength(mine) : "");
+        Origin first = firstCreation(mine);
+        String former = "/" + firstLength(mine) + (first == null ? "" : "/" + first.actor() + "/" + first.version());
+        String ts = now.toEpochMilli() + (lives ? former : "");
         List<Change> changes = new ArrayList<>();
         if (cl > theirs.cl()) {
             changes.add(new Change(table, pk, Change.SENTINEL, null, cl, version, self, cl, firstSeq, ts));
