@@ -320,8 +320,7 @@ final class OperatedCluster {
     private void followAdvice() {
         for (Machine machine : machines) {
             String advice = advice(machine);
-            boolean hasWaited = world.time.now() - startedAt.getOrDefault(machine, 0L)
-                    > Duration.ofSeconds(20).toNanos();
+            boolean hasWaited = wasStartedBefore(machine, Duration.ofSeconds(20));
             Matcher forget = FORGET.matcher(advice);
             if (forget.find() && ready().isEmpty()) {
                 machine.forget = List.of(forget.group(1).split(",", -1));
@@ -335,7 +334,13 @@ final class OperatedCluster {
                 machines.forEach(other -> stop(other, false));
             }
         }
-        machines.stream().filter(machine -> machine.running() == null).forEach(this::start);
+        machines.stream()
+                .filter(machine -> machine.running() == null && wasStartedBefore(machine, STEP))
+                .forEach(this::start);
+    }
+
+    private boolean wasStartedBefore(Machine machine, Duration time) {
+        return world.time.now() - startedAt.getOrDefault(machine, 0L) > time.toNanos();
     }
 
     /** Returns whether a node says that rows do not fit its release. */
