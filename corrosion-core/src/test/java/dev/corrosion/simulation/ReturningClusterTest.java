@@ -135,20 +135,7 @@ class ReturningClusterTest {
 
     @Test
     void newNodeThatHasOnlyTheHorizonMakesNoDeletedRowReturn() {
-        awayTogether();
-        cluster.stop(b);
-        b.wipe();
-        world.links.heal();
-        world.cutOff(c);
-        b.schema = SCHEMA;
-        b.start();
-        assertThat(world.runUntil(
-                        () -> !b.process()
-                                .node()
-                                .query("SELECT 1 FROM __corrosion_horizon")
-                                .isEmpty(),
-                        Scenario.CONVERGENCE))
-                .isTrue();
+        giveNewNodeOnlyTheHorizon();
         world.links.heal();
         separate(a, b);
         separate(a, c);
@@ -160,6 +147,18 @@ class ReturningClusterTest {
     }
 
     /** The last holder has fetched what was left of the versions, so the stamps of its rows name updates. */
+    @Test
+    void oldNodeSuppliesTheRowsWhenTheSourceOfNewNodeIsLostForGood() {
+        cluster.start(SCHEMA, a, b, c);
+        cluster.write(a, "INSERT INTO t VALUES ('below the horizon', 0)");
+        giveNewNodeOnlyTheHorizon();
+        a.crash(1);
+        world.links.heal();
+
+        assertThat(world.runUntil(() -> has(b, "old"), Duration.ofMinutes(5))).isTrue();
+        assertThat(c.process().node().status().problems()).isEmpty();
+    }
+
     @Test
     void cellThatWasWrittenOnceTellsTheInsertUnlessItFollowsAnUpdate() throws Exception {
         String wider = "CREATE TABLE t (k TEXT PRIMARY KEY, v, w);";
@@ -405,6 +404,24 @@ class ReturningClusterTest {
         separate(a, b);
         separate(a, c);
         cluster.start(SCHEMA, b, c);
+    }
+
+    /** Leaves b with the horizon of a and without rows, and c with the rows of before the deletion. */
+    private void giveNewNodeOnlyTheHorizon() {
+        awayTogether();
+        cluster.stop(b);
+        b.wipe();
+        world.links.heal();
+        world.cutOff(c);
+        b.schema = SCHEMA;
+        b.start();
+        assertThat(world.runUntil(
+                        () -> !b.process()
+                                .node()
+                                .query("SELECT 1 FROM __corrosion_horizon")
+                                .isEmpty(),
+                        Scenario.CONVERGENCE))
+                .isTrue();
     }
 
     private void shareRowsThenChangeThemOnC() {

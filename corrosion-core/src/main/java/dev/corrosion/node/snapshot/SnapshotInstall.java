@@ -158,7 +158,8 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         if (ahead && !behind) {
             throw new CorrosionException("the snapshot may contain rows that this node knows to be deleted");
         }
-        if ((behind && there.isTooIncompleteFor(here)) || (ahead && !horizon.isHeldBy(here.holds()))) {
+        if ((behind && there.isTooIncompleteFor(here) && !tombstones.isCompleteCopyLost())
+                || (ahead && !horizon.isHeldBy(here.holds()))) {
             throw new CorrosionException("one of the two nodes has not yet received the data of its cluster."
                     + " If no member has that data any more, start that node with an empty data directory");
         }

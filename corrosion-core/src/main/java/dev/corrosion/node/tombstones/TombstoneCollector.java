@@ -123,6 +123,10 @@ public final class TombstoneCollector {
     private final AtomicInteger earlyCopies = new AtomicInteger();
     private final AtomicInteger failedCopies = new AtomicInteger();
     private volatile long failedAt;
+
+    /** When this node started, or a peer that is ahead of it has last shown all versions below its horizon. */
+    private volatile long completePeerAt;
+
     private @Nullable Long incompleteSince;
     private volatile HorizonFingerprint known;
     private volatile @Nullable String behind;
@@ -156,6 +160,7 @@ public final class TombstoneCollector {
         this.retention = context.options().tombstoneRetention();
         this.grace = retention.compareTo(LONGEST_GRACE) < 0 ? retention : LONGEST_GRACE;
         this.lacks = new HorizonMismatches(grace);
+        this.completePeerAt = loop.now();
         this.members = members;
         this.partings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
         this.known = HorizonFingerprint.of(state.horizon());
@@ -238,6 +243,9 @@ public final class TombstoneCollector {
                 return new HorizonMismatch(horizon, false);
             }
             case SELF_BEHIND, PARTED -> {
+                if (theirs.isHeldBy(holds)) {
+                    completePeerAt = loop.now();
+                }
                 return new HorizonMismatch(horizon, true);
             }
         }
@@ -331,6 +339,17 @@ public final class TombstoneCollector {
         }
         boolean waits = incompleteSince != null && loop.now() - incompleteSince < MAX_INCOMPLETE * grace.toNanos();
         return waits ? null : List.of(horizon.fingerprint(), returns.get());
+    }
+
+    /**
+     * Returns whether no complete snapshot is to be expected: this node has failed to get one, no member that is ahead has the
+     * versions below its horizon, and no member is down that might have them.
+     */
+    public boolean isCompleteCopyLost() {
+        MemberPresence known = members();
+        return failedCopies.get() > 0
+                && loop.now() - completePeerAt >= MAX_INCOMPLETE * grace.toNanos()
+                && known.present().equals(known.counted());
     }
 
     private boolean mayCopyEarly() {
