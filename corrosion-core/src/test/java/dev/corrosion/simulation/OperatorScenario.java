@@ -326,7 +326,8 @@ final class OperatorScenario {
             cluster.pass(Duration.ofSeconds(1));
         }
         for (Machine old : shuffled()) {
-            cluster.pass(Duration.ofSeconds(1));
+            // A simulated node leaves at once, whereas a real one waits until a member has its last write.
+            cluster.pass(world.settings().syncInterval().multipliedBy(3).dividedBy(2));
             Map<RowKey, Long> before = OperatorOracle.rows(cluster.node(old));
             cluster.stop(old, false);
             Machine machine = volumes ? old : cluster.replace(old, random.nextBoolean());

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(LogsDisabled.class)
 class OperatorTest {
 
-    /** Seeds that have found a fault. */
-    private static final long[] FAILED = {};
+    /** Seeds that have found a fault, also in earlier versions or when one was planted. */
+    private static final long[] FAILED = {20, 29, 30, 53, 66, 100, 105, 181, 424};
 
     private final Path directory;
 
@@ -38,7 +38,7 @@ class OperatorTest {
     static LongStream manySeeds() {
         return Seeds.few(
                 "simulation",
-                LongStream.concat(LongStream.rangeClosed(1, Tier.choose(10, 150)), LongStream.of(FAILED))
+                LongStream.concat(LongStream.rangeClosed(1, Tier.choose(9, 150)), LongStream.of(FAILED))
                         .distinct()
                         .toArray());
     }
