@@ -69,6 +69,38 @@ class ReturningClusterTest {
         assertThat(saved()).isEmpty();
     }
 
+    /** The parts merge in either direction, depending on which has the smaller horizon. */
+    @ParameterizedTest
+    @CsvSource({"1, 4", "4, 1"})
+    void rowThatAnOldCopyHasBroughtToNewClusterStaysDeleted(int oldDeletions, int newDeletions) {
+        a.seeds = List.of();
+        cluster.start(SCHEMA, a, b);
+        cluster.write(a, "INSERT INTO t VALUES ('deleted', 1), ('kept', 1)");
+        cluster.stop(b);
+        cluster.write(a, "DELETE FROM t WHERE k = 'deleted'");
+        collect(a, oldDeletions);
+        cluster.stop(a);
+        c.seeds = List.of();
+        cluster.start(SCHEMA, c);
+        collect(c, newDeletions);
+        a.seeds = List.of("127.0.0.1:" + c.address.getPort());
+        b.seeds = a.seeds;
+        cluster.start(SCHEMA, b);
+        assertThat(world.runUntil(() -> has(c, "deleted"), Scenario.CONVERGENCE))
+                .isTrue();
+
+        cluster.start(SCHEMA, a);
+
+        assertSettlesWith("[kept, 1]");
+    }
+
+    private void collect(Machine machine, int deletions) {
+        for (int i = 0; i < deletions; i++) {
+            world.write(machine, "INSERT INTO t VALUES ('brief" + i + "', 0)", "DELETE FROM t WHERE v = 0");
+        }
+        cluster.passRetention();
+    }
+
     @Test
     void rowsInColumnsAndTablesThatTheLastHolderDoesNotDeclareSurvive() {
         String wider = "CREATE TABLE t (k TEXT PRIMARY KEY, v, w); CREATE TABLE added (k TEXT PRIMARY KEY, v);";
@@ -103,20 +135,7 @@ class ReturningClusterTest {
 
     @Test
     void newNodeThatHasOnlyTheHorizonMakesNoDeletedRowReturn() {
-        awayTogether();
-        cluster.stop(b);
-        b.wipe();
-        world.links.heal();
-        world.cutOff(c);
-        b.schema = SCHEMA;
-        b.start();
-        assertThat(world.runUntil(
-                        () -> !b.process()
-                                .node()
-                                .query("SELECT 1 FROM __corrosion_horizon")
-                                .isEmpty(),
-                        Scenario.CONVERGENCE))
-                .isTrue();
+        giveNewNodeOnlyTheHorizon();
         world.links.heal();
         separate(a, b);
         separate(a, c);
@@ -128,6 +147,18 @@ class ReturningClusterTest {
     }
 
     /** The last holder has fetched what was left of the versions, so the stamps of its rows name updates. */
+    @Test
+    void oldNodeSuppliesTheRowsWhenTheSourceOfNewNodeIsLostForGood() {
+        cluster.start(SCHEMA, a, b, c);
+        cluster.write(a, "INSERT INTO t VALUES ('below the horizon', 0)");
+        giveNewNodeOnlyTheHorizon();
+        a.crash(1);
+        world.links.heal();
+
+        assertThat(world.runUntil(() -> has(b, "old"), Duration.ofMinutes(5))).isTrue();
+        assertThat(c.process().node().status().problems()).isEmpty();
+    }
+
     @Test
     void cellThatWasWrittenOnceTellsTheInsertUnlessItFollowsAnUpdate() throws Exception {
         String wider = "CREATE TABLE t (k TEXT PRIMARY KEY, v, w);";
@@ -373,6 +404,24 @@ class ReturningClusterTest {
         separate(a, b);
         separate(a, c);
         cluster.start(SCHEMA, b, c);
+    }
+
+    /** Leaves b with the horizon of a and without rows, and c with the rows of before the deletion. */
+    private void giveNewNodeOnlyTheHorizon() {
+        awayTogether();
+        cluster.stop(b);
+        b.wipe();
+        world.links.heal();
+        world.cutOff(c);
+        b.schema = SCHEMA;
+        b.start();
+        assertThat(world.runUntil(
+                        () -> !b.process()
+                                .node()
+                                .query("SELECT 1 FROM __corrosion_horizon")
+                                .isEmpty(),
+                        Scenario.CONVERGENCE))
+                .isTrue();
     }
 
     private void shareRowsThenChangeThemOnC() {
