@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -81,8 +82,9 @@ class HealthTests {
                     assertThat(method.getName()).isEqualTo("status");
                     return status();
                 });
-        return Objects.requireNonNull(
-                new Health(node, workers).handle(new Get(query), Caller.TRUSTED).block());
+        return Objects.requireNonNull(new Health(node, Optional::empty, workers)
+                .handle(new Get(query), Caller.TRUSTED)
+                .block());
     }
 
     private record Get(Map<String, String> query) implements ApiRequest {
