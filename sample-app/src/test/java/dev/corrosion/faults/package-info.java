@@ -1,0 +1,4 @@
+@NullMarked
+package dev.corrosion.faults;
+
+import org.jspecify.annotations.NullMarked;
