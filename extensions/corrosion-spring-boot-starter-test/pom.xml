@@ -23,13 +23,21 @@
       <artifactId>corrosion-core</artifactId>
     </dependency>
     <!--
-      The application brings the starter, with or without the node. Maven keeps only one path to it, and gives the scope of
-      the application to all that lies below that path, so a second path would change the production jar.
+      The starter, for projects that have it nowhere else. Maven keeps only the shortest path to it, and gives the scope of the
+      application to all that lies below that path. A direct dependency could therefore put the node into the jar of an
+      application with the client starter. This one adds a step to the path, and no jar of its own.
     -->
     <dependency>
       <groupId>dev.corrosion</groupId>
-      <artifactId>corrosion-spring-boot-starter</artifactId>
-      <optional>true</optional>
+      <artifactId>corrosion-http</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-codec-http2</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
