@@ -102,8 +102,8 @@ public final class SqlErrors {
                 switch (extendedCode(e) == NO_SHARED_MEMORY ? FULL : code(e)) {
                     case FULL ->
                         ". The disk is full for the database, its WAL or SQLite's temporary files (in"
-                                + " SQLITE_TMPDIR, otherwise in /var/tmp or /tmp): make room on the disk; no"
-                                + " restart is needed";
+                                + " SQLITE_TMPDIR, otherwise in /var/tmp or /tmp): make room on the disk. A node that"
+                                + " is running then recovers without a restart";
                     case IO_ERROR -> isUnrelatedToFiles(e) ? adviceIfUnrelated(e) : DISK_FAILED;
                     case NO_MEMORY_LEFT -> NO_MEMORY;
                     case CANNOT_OPEN ->

@@ -2,7 +2,9 @@ package dev.corrosion.cli;
 
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.SyncState;
 import dev.corrosion.cli.support.ListCommand;
+import dev.corrosion.cli.support.Terminal;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.diagnosis.CallReason;
 import java.util.List;
@@ -48,6 +50,15 @@ final class ServicesCommand extends ListCommand {
     @Override
     protected List<String> columns() {
         return COLUMNS;
+    }
+
+    @Override
+    protected int run(CorrosionClient client) {
+        SyncState state = client.syncState();
+        if (state.phase() == SyncState.Phase.UNWRITABLE) {
+            output.err().println("The list may be out of date, because " + Terminal.printable(state.reason()));
+        }
+        return super.run(client);
     }
 
     @Override

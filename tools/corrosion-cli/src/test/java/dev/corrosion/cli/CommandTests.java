@@ -1,7 +1,11 @@
 package dev.corrosion.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.CorrosionException;
+import dev.corrosion.build.FailingDisk;
 import dev.corrosion.cli.TestAgent.Result;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +42,17 @@ class CommandTests {
         String numbers =
                 "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10001) SELECT iif(i > 10000, 'much wider', 'x') AS a, i FROM n";
         assertThat(agent.run("query", numbers).out()).endsWith("x  10000\nmuch wider  10001\n(10001 rows)\n");
+    }
+
+    @Test
+    void warnsThatTheServicesOfANodeThatCannotWriteAreOutOfDate() {
+        assertThat(agent.run("services").err()).doesNotContain("out of date");
+
+        FailingDisk.fail(agent.node);
+        assertThatThrownBy(() -> agent.write("INSERT INTO todo (id) VALUES (1)"))
+                .isInstanceOf(CorrosionException.class);
+
+        await().untilAsserted(() -> assertThat(agent.run("services").err()).contains("out of date", "cannot write"));
     }
 
     @Test
