@@ -88,11 +88,12 @@ public final class EarlyDatabase {
      *
      * @param patience how long to wait for a peer to answer
      * @param limit how long to wait in all while data arrives
-     * @return whether there is nothing to wait for: the node has caught up, is the only one, or is running already
+     * @return whether there is nothing to wait for: the node has caught up, is the only one or is meant to run alone, or is running already
      * @throws CorrosionException if the node cannot be opened
      */
     public static boolean catchUp(CorrosionOptions options, Duration patience, Duration limit) {
-        if (NodeProvider.isOpen(options.database())) {
+        // A directory of development mode must not return to the members that it remembers.
+        if (NodeProvider.isOpen(options.database()) || DataDirectories.isShared(options.database())) {
             return true;
         }
         CorrosionOptions.Builder unchanged = DatabaseLayout.like(options);
