@@ -24,7 +24,8 @@ public record HiddenTable(String name, long rows, List<String> reasons, List<Str
                         + String.join(", ", keys)
                         + ". Hidden rows are stored and passed on, but queries do not see them. Declare the table so"
                         + " that they fit, with a wider constraint or a DEFAULT for a new NOT NULL column, or correct or"
-                        + " delete them on a node that shows them"
+                        + " delete them on a node that shows them. A row that only shows the default of a column has no"
+                        + " value there: set another value first, since writing the same one changes nothing"
                         + (tolerated ? "" : ". Until then no node that starts with this declaration becomes ready"))
                 .replaceAll("\\p{Cc}", " ");
     }

@@ -62,6 +62,22 @@ class HiddenRowsTest {
         }
     }
 
+    @Test
+    void rowsThatOnlyShowedADefaultAreBackWhenTheAdviceIsFollowed() {
+        cluster.start("CREATE TABLE o (id INTEGER PRIMARY KEY);", a, b);
+        cluster.write(a, "INSERT INTO o VALUES (1)");
+        cluster.start("CREATE TABLE o (id INTEGER PRIMARY KEY, cur TEXT NOT NULL DEFAULT 'EUR');", a, b);
+        cluster.write(a, "UPDATE o SET cur = 'EUR'");
+        cluster.start("CREATE TABLE o (id INTEGER PRIMARY KEY, cur TEXT NOT NULL);", b);
+        assertHides(b, "o hides 1 row", "set another value first");
+
+        transaction(a, "UPDATE o SET cur = ''", "UPDATE o SET cur = 'EUR'");
+        world.run(Duration.ofSeconds(2));
+
+        cluster.assertEverywhere("SELECT cur FROM o", "[EUR]");
+        assertHidesNothing(b);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void rollbackToANarrowerCheckLosesNothing(boolean volumes) {

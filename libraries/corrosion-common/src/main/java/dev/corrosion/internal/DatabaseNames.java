@@ -35,7 +35,9 @@ public final class DatabaseNames {
     /** Beginning of the error for a database that a node does not hold. */
     public static final String NOT_HELD = "this node does not hold the database ";
 
-    private static final String FOLDER = "databases";
+    /** Folder of a data directory that has the named databases. */
+    public static final String FOLDER = "databases";
+
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_-]{0,39}");
 
     private DatabaseNames() {}

@@ -23,6 +23,10 @@ record RestoreTarget(Path data, String database) {
      */
     static RestoreTarget of(Path directory, @Nullable String selected) {
         Path plain = directory.toAbsolutePath().normalize();
+        if (selected != null && !selected.equals(DatabaseNames.GLOBAL) && plain.endsWith(DatabaseNames.FOLDER)) {
+            throw BackupCheck.refusal(directory + " is the folder of the named databases. Name the data directory above"
+                    + " it. If it is itself the data directory, name " + DatabaseNames.directory(plain, selected));
+        }
         String named = DatabaseNames.ofDirectory(plain);
         if (named == null) {
             return new RestoreTarget(directory, Objects.requireNonNullElse(selected, DatabaseNames.GLOBAL));

@@ -74,6 +74,7 @@ class RestoreDatabaseTests {
             earlier shop   | .                 | other  | databases/other/corrosion.db | does not name its database
             shop           | .                 |        |                              | of the database shop, not of global
             shop           | .                 | other  |                              | of the database shop, not of other
+            shop           | databases         | shop   |                              | the folder of the named databases
             shop           | databases/other   |        |                              | of the database shop, not of other
             global         | .                 | shop   |                              | of the database global, not of shop
             global         | databases/shop    |        |                              | of the database global, not of shop
