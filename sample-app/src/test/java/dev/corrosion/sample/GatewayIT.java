@@ -140,6 +140,8 @@ class GatewayIT {
 
         paused.pause();
         assertFailuresEndWithDetection("kill -STOP", plain, 2);
+        nextRound(tried);
+        completed(tried, 0); // a call that still waits for the suspended process has its only retry ahead
         await().until(() -> isWarm(tried) && isWarm(plain));
         long sinceKill = System.nanoTime();
         killed.kill();
