@@ -23,6 +23,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         mixinStandardHelpOptions = true,
+        customSynopsis = {
+            "corrosion restore BACKUP --table=TABLE [--where=SQL] [--overwrite]",
+            "         [--dry-run] [--database=NAME] [-a=URL] [--token=TOKEN] [--json |",
+            "         --csv]",
+            "       corrosion restore BACKUP --directory=DIRECTORY [--owner=USER[:GROUP]]",
+            "         [--mode=MODE] [--dry-run] [--database=NAME] [--json | --csv]"
+        },
         description =
                 "Restores deleted rows of a table from a backup, or the database of a cluster that has lost all nodes.",
         footer = {
