@@ -58,11 +58,17 @@ public final class CatalogReader implements CatalogSource {
             return List.of();
         }
         Map<String, Node> nodes = new HashMap<>();
-        nodes().forEach(node -> nodes.put(node.id(), node));
+        Map<String, Standing> standings = new HashMap<>();
+        for (Row row : corrosion.query(Statement.of(NODES))) {
+            Node node = EntityMapper.node(row, standing(row));
+            nodes.put(node.id(), node);
+            standings.put(node.id(), standing(row));
+        }
         return rows.stream()
                 .map(row -> EntityMapper.instance(
                         row,
                         nodes.computeIfAbsent(Columns.text(row, "node_id"), EntityMapper::unknownNode),
+                        standings.getOrDefault(Columns.text(row, "node_id"), Standing.OUT),
                         standing(row),
                         row.getBoolean("chosen")))
                 .toList();

@@ -100,7 +100,8 @@ public final class CatalogView implements CatalogSource {
             public Instance get(int index) {
                 Choice choice = choices.get(index);
                 CatalogRow row = choice.row();
-                return EntityMapper.instance(row.row(), node(row.nodeId()), row.standing(), choice.chosen());
+                return EntityMapper.instance(
+                        row.row(), node(row.nodeId()), standing(row.nodeId()), row.standing(), choice.chosen());
             }
 
             @Override
@@ -130,6 +131,11 @@ public final class CatalogView implements CatalogSource {
                 .map(this::node)
                 .sorted(Comparator.comparing(Node::name).thenComparing(Node::id))
                 .toList();
+    }
+
+    Standing standing(String nodeId) {
+        Catalog.Node node = catalog.nodes().get(nodeId);
+        return node == null ? Standing.OUT : node.standing();
     }
 
     /** Returns a node by its ID, also if membership does not know it. */

@@ -35,23 +35,22 @@ final class EntityMapper {
                 text(row, "node_id"),
                 text(row, "node_name"),
                 text(row, "node_host"),
-                standing,
+                CatalogEntities.status(standing),
                 metadata,
                 number(row, "node_changed"));
     }
 
     /** Returns the node of an instance that membership does not know. */
     static Node unknownNode(String id) {
-        return new Node(id, id, "", Standing.OUT, Map.of(), 0);
+        return new Node(id, id, "", "critical", Map.of(), 0);
     }
 
     /** Converts the columns of {@code services}, and a column {@code checks} with an array of {@link Columns#CHECK}. */
-    static Instance instance(Row row, Node node, Standing standing, boolean chosen) {
+    static Instance instance(Row row, Node node, Standing ofNode, Standing standing, boolean chosen) {
         List<Check> checks = new ArrayList<>();
         checks.add(Check.standing("Availability of the instance", standing, standing.name()));
         boolean leased = CatalogTables.EUREKA.equals(row.get("source"));
-        boolean failed = !leased && node.hasFailed(chosen);
-        checks.add(Check.serfHealth(failed));
+        checks.add(Check.serfHealth(!leased && CatalogEntities.hasFailed(ofNode, chosen)));
         String state = text(row, "status");
         String id = text(row, "instance_id");
         if (state.equals("OUT_OF_SERVICE")) {
@@ -76,10 +75,6 @@ final class EntityMapper {
                 .map(check -> check((List<?>) check))
                 .sorted(Comparator.comparing(Check::id))
                 .forEach(checks::add);
-        boolean ofEarlierRun = standing == Standing.OUT
-                && state.equals("UP")
-                && checks.stream()
-                        .noneMatch(check -> !check.ofNode() && check.status().equals("critical"));
         return new Instance(
                 node,
                 id,
@@ -91,7 +86,6 @@ final class EntityMapper {
                 Columns.metadata(row),
                 Math.max(1, number(row, "weight")),
                 chosen,
-                (failed && !chosen) || ofEarlierRun,
                 List.copyOf(checks),
                 number(row, "registered_at"),
                 number(row, "updated_at"));
