@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Counts the majority by dynamic voting (Jajodia and Mutchler, 1990). A member that stops answering keeps its vote until this node has
+ * Counts the majority by dynamic voting. A member that stops answering keeps its vote until this node has
  * heard from a majority afterwards. So members that are replaced one by one do not add up, and a minority that notices a partition
  * gradually does not vote the others out. This node always has a vote. Not thread-safe.
  */

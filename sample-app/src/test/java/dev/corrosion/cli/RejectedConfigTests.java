@@ -169,8 +169,7 @@ class RejectedConfigTests {
     @ConfigurationProperties("shop")
     static class Shop {
 
-        @Max(100)
-        private int maxItems = 1;
+        @Max(100) private int maxItems = 1;
 
         public int getMaxItems() {
             return maxItems;

@@ -55,8 +55,7 @@ class Shop {
 
         private volatile String currency;
 
-        @Max(999)
-        private volatile int limit;
+        @Max(999) private volatile int limit;
 
         private volatile String note;
 
