@@ -60,7 +60,7 @@ class UnfitAgentTests {
 
                 source.write(Statement.of("UPDATE orders SET state = 'paid'"));
                 ready.join();
-                assertReady(agent);
+                await().untilAsserted(() -> assertReady(agent)); // the catalogue is read after the copy
 
                 source.write(Statement.of("UPDATE orders SET state = 'refunded'"));
                 await().untilAsserted(() ->
