@@ -61,7 +61,7 @@
     <!-- The date in all archives, so that the same source gives the same bytes. Set it with each version. -->
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- What the product runs on. Newer sets were incomplete when this was chosen: docs/compatibility.md. -->
+    <!-- What the product runs on. Newer sets were incomplete when this was chosen: docs/reference/compatibility.md. -->
     <spring-boot.version>4.1.1</spring-boot.version>
     <spring-cloud.version>2025.1.2</spring-cloud.version>
     <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>

@@ -64,7 +64,7 @@
       <artifactId>spring-boot-starter-webflux-test</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- used by the tests of the manual, which compile its code and compare docs/properties.md with the metadata -->
+    <!-- used by the tests of the manual, which compile its code and compare docs/reference/properties.md with the metadata -->
     <dependency>
       <groupId>dev.corrosion</groupId>
       <artifactId>corrosion-config</artifactId>

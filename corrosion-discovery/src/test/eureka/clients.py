@@ -3,7 +3,7 @@
 
     clients.py 'bin/corrosion agent' application/target/application.jar [MORE.jar]   # one agent is killed
     clients.py ... --python --prometheus PATH    # also py_eureka_client, which must be installed, and Prometheus
-    clients.py ... --eureka server/target/server.jar    # follows docs/migrating-from-eureka.md, and goes back
+    clients.py ... --eureka server/target/server.jar    # follows docs/guides/migrating-from-eureka.md, and goes back
 """
 import argparse, collections, json, os, threading, time
 

@@ -1,5 +1,5 @@
 # Configuration of the agent. It is read from the directory in which the agent is started. All properties:
-# docs/properties.md, or the metadata in any IDE. Environment variables: CORROSION_CLUSTER_BOOTSTRAP and so on.
+# docs/reference/properties.md, or the metadata in any IDE. Environment variables: CORROSION_CLUSTER_BOOTSTRAP and so on.
 corrosion:
   # To form a cluster, set these on every host:
   #cluster:

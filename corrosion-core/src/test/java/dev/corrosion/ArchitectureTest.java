@@ -12,7 +12,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Checks the dependencies between packages that docs/architecture.md lists. */
+/** Checks the dependencies between packages that docs/internals/architecture.md lists. */
 @AnalyzeClasses(packages = "dev.corrosion", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 

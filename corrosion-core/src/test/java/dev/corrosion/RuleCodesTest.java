@@ -44,7 +44,8 @@ class RuleCodesTest {
     private static List<String> defined() throws IOException {
         List<String> defined = new ArrayList<>();
         for (String page : PAGES) {
-            for (String line : Files.readAllLines(Project.ROOT.resolve("docs").resolve(page))) {
+            for (String line :
+                    Files.readAllLines(Project.ROOT.resolve("docs/internals").resolve(page))) {
                 Matcher definition = DEFINITION.matcher(line);
                 if (definition.matches()) {
                     defined.addAll(codes(definition.group(1)));

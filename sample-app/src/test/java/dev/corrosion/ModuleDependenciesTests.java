@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.asm.ClassReader;
 
 /**
- * Enforces what a module may use of the others, as described in docs/architecture.md. Every module may use
+ * Enforces what a module may use of the others, as described in docs/internals/architecture.md. Every module may use
  * corrosion-api, corrosion-common, and what {@link #ALLOWED} adds.
  */
 class ModuleDependenciesTests {

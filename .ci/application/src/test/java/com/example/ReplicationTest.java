@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
-/** Tests the application with peers in memory, as docs/testing.md shows. */
+/** Tests the application with peers in memory, as docs/guides/testing.md shows. */
 @SpringBootTest
 @AutoConfigureCorrosion(nodes = 3)
 class ReplicationTest {

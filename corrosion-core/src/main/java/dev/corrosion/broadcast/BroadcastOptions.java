@@ -3,7 +3,7 @@ package dev.corrosion.broadcast;
 import java.time.Duration;
 
 /**
- * Shape of the trees, and limits of what is kept and sent. docs/performance.md has the measurements behind the
+ * Shape of the trees, and limits of what is kept and sent. docs/reference/performance.md has the measurements behind the
  * defaults.
  *
  * @param directMembers cluster size up to which the origin sends to everybody

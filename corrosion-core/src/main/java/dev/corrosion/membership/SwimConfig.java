@@ -6,7 +6,7 @@ import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.SwimCodec;
 
 /**
- * Parameters of the failure detector, and how they scale with the size of the cluster. See docs/membership.md.
+ * Parameters of the failure detector, and how they scale with the size of the cluster. See docs/internals/membership.md.
  *
  * @param maxPacketBytes maximum size of a datagram
  */

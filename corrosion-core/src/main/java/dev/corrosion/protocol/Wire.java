@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes messages: a byte for the format version, one for the type, then the fields. See docs/protocol.md
+ * Encodes and decodes messages: a byte for the format version, one for the type, then the fields. See docs/internals/protocol.md
  * for the format and {@link Feature} for how to extend it.
  */
 public final class Wire {

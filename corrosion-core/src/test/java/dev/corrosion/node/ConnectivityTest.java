@@ -57,7 +57,7 @@ class ConnectivityTest {
 
     @Test
     void manualGivesRuleForStatelessFirewalls() throws Exception {
-        assertThat(Files.readString(Project.ROOT.resolve("docs/operations.md")))
+        assertThat(Files.readString(Project.ROOT.resolve("docs/operating/operations.md")))
                 .contains(
                         "udp dport " + CorrosionOptions.DEFAULT_PORT + " accept",
                         "udp sport " + CorrosionOptions.DEFAULT_PORT + " accept");

@@ -7,7 +7,7 @@ import java.util.Map;
 /** First violation of each check in a run. The run continues, so that one fault does not hide the others. */
 final class FleetFindings {
 
-    /** Checks of a fleet, which docs/simulation.md describes. */
+    /** Checks of a fleet, which docs/internals/simulation.md describes. */
     enum Check {
         WHOLE_ROWS,
         WRITER_ORDER,

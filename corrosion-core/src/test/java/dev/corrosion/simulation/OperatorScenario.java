@@ -320,7 +320,7 @@ final class OperatorScenario {
         Release next = any(List.of(Release.values()));
         boolean volumes = random.nextInt(3) == 0;
         tell("roll out " + next + (volumes ? "" : " on empty volumes"));
-        cluster.firstHasSeeds |= !volumes; // as docs/operations.md demands
+        cluster.firstHasSeeds |= !volumes; // as docs/operating/operations.md demands
         if (next != Release.LENIENT && random.nextInt(3) == 0) {
             cluster.workload.prepare(cluster.node(any(machines)), next);
             cluster.pass(Duration.ofSeconds(1));
@@ -363,7 +363,7 @@ final class OperatorScenario {
         return cluster.settle();
     }
 
-    /** Moves the tables to a named database as docs/databases.md says, sometimes with an interruption. */
+    /** Moves the tables to a named database as docs/guides/databases.md says, sometimes with an interruption. */
     private void move() {
         maybeStartAgent();
         if (!loosen()) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the SQL of docs/recipes.md on nodes that are cut off from each other. */
+/** Runs the SQL of docs/guides/recipes.md on nodes that are cut off from each other. */
 @ExtendWith(LogsDisabled.class)
 class RecipesTest {
 
@@ -49,7 +49,7 @@ class RecipesTest {
     @BeforeEach
     void start() throws IOException {
         Pattern.compile("```sql\\R(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Project.ROOT.resolve("docs/recipes.md")))
+                .matcher(Files.readString(Project.ROOT.resolve("docs/guides/recipes.md")))
                 .results()
                 .forEach(block ->
                         statements.addAll(List.of(block.group(1).strip().split(";(?! END)\\s*", -1))));

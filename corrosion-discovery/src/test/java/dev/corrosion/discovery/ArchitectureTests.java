@@ -16,7 +16,7 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.List;
 import java.util.Map;
 
-/** Enforces the layers that docs/architecture.md describes. */
+/** Enforces the layers that docs/internals/architecture.md describes. */
 @AnalyzeClasses(packages = "dev.corrosion.discovery", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTests {
 

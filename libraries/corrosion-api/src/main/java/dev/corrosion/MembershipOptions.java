@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Parameters of failure detection by SWIM with Lifeguard (Das et al., 2002; Dadgar et al., 2017). The defaults suit
- * clusters from two to about ten thousand nodes, on one machine or across continents; docs/membership.md explains the
+ * clusters from two to about ten thousand nodes, on one machine or across continents; docs/internals/membership.md explains the
  * effect of each parameter. All nodes should use the same values, but different ones are harmless.
  *
  * @param smallProbeInterval interval of probes, each of one member, in clusters of at most {@link #SMALL} members

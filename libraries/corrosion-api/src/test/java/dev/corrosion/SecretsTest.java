@@ -150,9 +150,10 @@ class SecretsTest {
         Pattern example = Pattern.compile("(?s)```.*?```");
         Pattern assignment = Pattern.compile("(?i)(?:secret|token|password)[:=]\\s*(\\$\\([^)]*\\)|[^\\s,]+)");
         List<String> shown = new ArrayList<>();
-        try (Stream<Path> docs = Files.list(Project.ROOT.resolve("docs"))) {
+        try (Stream<Path> docs = Files.walk(Project.ROOT.resolve("docs"))) {
             for (Path page : Stream.concat(
-                            Stream.of(Project.ROOT.resolve("README.md")), docs.filter(Files::isRegularFile))
+                            Stream.of(Project.ROOT.resolve("README.md")),
+                            docs.filter(file -> file.toString().endsWith(".md")))
                     .toList()) {
                 Matcher examples = example.matcher(Files.readString(page));
                 while (examples.find()) {

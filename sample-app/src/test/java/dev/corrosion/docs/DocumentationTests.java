@@ -26,7 +26,7 @@ class DocumentationTests {
     private static Map<Path, MarkdownPage> readPages() {
         Map<Path, MarkdownPage> pages = new TreeMap<>();
         for (Path folder : List.of(ROOT, ROOT.resolve("docs"))) {
-            try (Stream<Path> files = Files.list(folder)) {
+            try (Stream<Path> files = folder.equals(ROOT) ? Files.list(folder) : Files.walk(folder)) {
                 for (Path file : (Iterable<Path>) files::iterator) {
                     if (file.toString().endsWith(".md")) {
                         pages.put(file, MarkdownPage.parse(ROOT.relativize(file), Files.readAllLines(file)));
@@ -115,7 +115,7 @@ class DocumentationTests {
     void linksToNothingAreFound() {
         MarkdownPage page =
                 MarkdownPage.parse(Path.of("docs/page.md"), """
-                # `One` [two](guarantees.md), three!
+                # `One` [two](start/guarantees.md), three!
                 ## Twice
                 ## Twice
                 See [a](#one-two-three), [b](nothing.md), [`c`](../README.md#nothing) and `[d](code)`.

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Compares docs/properties.md with the configuration metadata of all modules. */
+/** Compares docs/reference/properties.md with the configuration metadata of all modules. */
 class PropertiesPageTest {
 
-    private static final Path PAGE = Project.ROOT.resolve("docs/properties.md");
+    private static final Path PAGE = Project.ROOT.resolve("docs/reference/properties.md");
     private static final String WRITE = "docs.write";
 
     private static List<String> template() throws IOException {
@@ -32,7 +32,8 @@ class PropertiesPageTest {
                 .as("configuration metadata, which only a build with Maven generates")
                 .isNotEmpty();
         String page = PropertiesPage.withAgentDefaults(
-                PropertiesPage.render(template(), properties), Files.readString(PAGE.resolveSibling("agent.md")));
+                PropertiesPage.render(template(), properties),
+                Files.readString(Project.ROOT.resolve("docs/operating/agent.md")));
         if (Boolean.getBoolean(WRITE)) {
             Files.writeString(PAGE, page);
         }

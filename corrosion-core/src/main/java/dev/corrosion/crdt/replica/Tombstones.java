@@ -19,7 +19,7 @@ import java.util.Set;
 
 /**
  * Records of deleted rows, and the state that remains after they are collected: the {@link Horizon}, and the epoch that
- * decides what may be collected next. The caller decides when, see docs/tombstones.md.
+ * decides what may be collected next. The caller decides when, see docs/internals/tombstones.md.
  *
  * <p>On the writer thread, inside the caller's transaction.
  */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what becomes of a row when a node that may have missed deletions takes over a snapshot (G5). Free of SQLite;
- * docs/sync.md explains the reasons.
+ * docs/internals/sync.md explains the reasons.
  *
  * <p>Several nodes may bring the same versions, and decide differently about a row. They converge nevertheless, because a
  * node changes a causal length only in a new version of its own.

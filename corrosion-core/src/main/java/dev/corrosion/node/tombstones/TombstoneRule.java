@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when tombstones are collected, and which nodes may exchange changes afterwards. Free of clocks, threads and
- * SQLite; docs/tombstones.md explains the reasons. Thread-safe.
+ * SQLite; docs/internals/tombstones.md explains the reasons. Thread-safe.
  */
 final class TombstoneRule {
 

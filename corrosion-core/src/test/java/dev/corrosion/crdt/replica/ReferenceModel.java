@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the conflict rules of docs/crdt.md with plain maps, without SQLite, to predict the state of a store after
+ * Implements the conflict rules of docs/internals/crdt.md with plain maps, without SQLite, to predict the state of a store after
  * each step. It shares only the type of changes and the packing of keys with the code under test.
  */
 final class ReferenceModel {

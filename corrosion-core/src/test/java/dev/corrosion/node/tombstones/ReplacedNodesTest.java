@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * a row and deletes it when it stops. Two nodes, which live for half a day, are simulated with their tables, ledgers and
  * tombstone rules, the others by their versions. Nothing may grow once the first actors have been forgotten.
  *
- * <p>{@code -Dreplaced.nodes=50} simulates the deployment of docs/tombstones.md, for about 20 minutes.
+ * <p>{@code -Dreplaced.nodes=50} simulates the deployment of docs/internals/tombstones.md, for about 20 minutes.
  */
 class ReplacedNodesTest {
 

@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Binds the meters of the node. docs/metrics.md describes them. */
+/** Binds the meters of the node. docs/reference/metrics.md describes them. */
 public final class CorrosionMetrics implements MeterBinder {
 
     /** Histogram buckets of all timers. There are few, because each bucket is a time series. */

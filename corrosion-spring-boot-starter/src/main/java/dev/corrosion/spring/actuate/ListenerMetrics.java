@@ -11,7 +11,7 @@ import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.concurrent.TimeUnit;
 
-/** Binds the meters of listeners whose changes one instance handles. docs/metrics.md describes them. */
+/** Binds the meters of listeners whose changes one instance handles. docs/reference/metrics.md describes them. */
 public final class ListenerMetrics implements MeterBinder {
 
     private static final String LISTENER = "listener";

@@ -34,11 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Compares docs/metrics.md with the registered meters. */
+/** Compares docs/reference/metrics.md with the registered meters. */
 @NullUnmarked
 class MetricsDocumentationTests {
 
-    private static final Path DOCUMENT = Project.ROOT.resolve("docs/metrics.md");
+    private static final Path DOCUMENT = Project.ROOT.resolve("docs/reference/metrics.md");
     private static final Pattern CODE = Pattern.compile("`([a-z.]+)`");
 
     /** Returns the section and table row of each documented meter by its name. */

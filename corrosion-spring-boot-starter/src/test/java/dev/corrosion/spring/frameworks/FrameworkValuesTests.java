@@ -172,7 +172,7 @@ class FrameworkValuesTests {
     @EntityScan(basePackageClasses = FrameworkValuesTests.class)
     static class Entities {}
 
-    /** Type handler of docs/jdbc.md, since MyBatis has none for UUIDs. */
+    /** Type handler of docs/guides/jdbc.md, since MyBatis has none for UUIDs. */
     static class UuidHandler extends BaseTypeHandler<UUID> {
 
         @Override

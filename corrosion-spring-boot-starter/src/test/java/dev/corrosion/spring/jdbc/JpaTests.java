@@ -64,7 +64,7 @@ class JpaTests {
         RED
     }
 
-    /** Entity with various types; docs/tables.md describes how they are stored. */
+    /** Entity with various types; docs/guides/tables.md describes how they are stored. */
     @Entity(name = "Sample")
     @Table(name = "samples")
     static class Sample {

@@ -7,7 +7,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Enforces the dependencies described in docs/architecture.md. */
+/** Enforces the dependencies described in docs/internals/architecture.md. */
 @AnalyzeClasses(packages = "dev.corrosion.test", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 

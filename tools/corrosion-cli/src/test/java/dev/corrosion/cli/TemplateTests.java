@@ -118,7 +118,7 @@ class TemplateTests {
 
     @Test
     void rendersTemplateOfManualWithAllKindsOfHosts() throws IOException {
-        String manual = Files.readString(Project.ROOT.resolve("docs/command-line.md"));
+        String manual = Files.readString(Project.ROOT.resolve("docs/reference/command-line.md"));
         int from = manual.indexOf("upstream orders {");
         register("1", "127.0.0.2");
         register("2", "::1");

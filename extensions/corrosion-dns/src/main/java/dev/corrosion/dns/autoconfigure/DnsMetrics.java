@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Map;
 
-/** Binds the meter of the DNS server. docs/metrics.md describes it. */
+/** Binds the meter of the DNS server. docs/reference/metrics.md describes it. */
 final class DnsMetrics implements MeterBinder {
 
     private static final Map<String, Integer> CODES = Map.of(

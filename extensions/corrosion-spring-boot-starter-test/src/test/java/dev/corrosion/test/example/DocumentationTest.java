@@ -17,6 +17,7 @@ class DocumentationTest {
         String source = Files.readString(
                 Path.of("src/test/java/dev/corrosion/test/example").resolve(name + ".java"));
         String shown = source.substring(source.indexOf(';') + 1).strip();
-        assertThat(Files.readString(Project.ROOT.resolve("docs/testing.md"))).contains("```java\n" + shown + "\n```");
+        assertThat(Files.readString(Project.ROOT.resolve("docs/guides/testing.md")))
+                .contains("```java\n" + shown + "\n```");
     }
 }
