@@ -16,7 +16,7 @@ function show(self) {
     const answer = answers.get(node.id);
     return h('tr', {},
       h('th', { scope: 'row' }, node.name, h('small', {}, node.id === self ? node.region + ', this node' : node.region)),
-      h('td', {}, state(node.state)),
+      h('td', {}, state(node.state.toLowerCase())),
       h('td', { className: 'number' }, node.id === self ? '' : millis(present(node) ? roundTrips[node.id] : null)),
       h('td', { className: 'number change' + (answer?.fresh ? ' fresh' : '') }, millis(answer?.millis)));
   }));

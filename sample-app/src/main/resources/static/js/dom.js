@@ -23,7 +23,7 @@ export const byId = id => document.getElementById(id);
 export const millis = value => value == null ? '–' : (value < 10 ? value.toFixed(1) : Math.round(value)) + ' ms';
 
 /** Creates a label for a state, with a mark that does not depend on colour. */
-export const state = name => h('span', { className: 'state ' + name.toLowerCase(), textContent: name.toLowerCase() });
+export const state = name => h('span', { className: 'state ' + name.toLowerCase(), textContent: name });
 
 /** Sends a request to this node and returns the response. Throws an error with the message of the node if it fails. */
 export async function call(method, path, body) {

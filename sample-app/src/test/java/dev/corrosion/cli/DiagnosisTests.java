@@ -9,12 +9,14 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
+import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.console.Console;
 import dev.corrosion.console.ConsoleOptions;
 import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.Standing;
 import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiLimits;
@@ -131,14 +133,13 @@ class DiagnosisTests {
                     .satisfiesExactly(
                             text -> assertThat(text)
                                     .isEqualTo(
-                                            "problem No instance of service b can be called. A check fails: service:b1: refused."),
+                                            "problem Service b is OUT, so it cannot be called. A check is critical: service:b1: refused."),
                             text -> assertThat(text)
                                     .endsWith(
-                                            "b in namespace test can be called. It reports OUT_OF_SERVICE: maintenance."),
+                                            "b in namespace test is OUT, so it cannot be called. It reports OUT_OF_SERVICE: maintenance."),
+                            text -> assertThat(text).startsWith("warning Node web-2 (127.0.0.2, port 7) is down."),
                             text -> assertThat(text)
-                                    .startsWith("warning Node web-2 (127.0.0.2, port 7) does not answer."),
-                            text -> assertThat(text)
-                                    .contains("warning Service c", "last resort", "db DOWN (one of 3 instances)"),
+                                    .contains("warning Service c is KEPT", "db DOWN (one of 3 instances)"),
                             text -> assertThat(text).contains("not a member: a3.", "register them again"));
             writer.rollback();
         }
@@ -155,9 +156,55 @@ class DiagnosisTests {
 
             assertThat(commonFindings(CorrosionCommand.PROBLEM, 503))
                     .contains("problem " + node.unavailable().orElseThrow())
-                    .noneMatch(text -> text.contains("service b"));
+                    .noneMatch(text -> text.contains("Service b"));
             assertThat(run("status").out()).doesNotContain("up to date", "The node works");
         }
+    }
+
+    @Test
+    void allUseTheWordsOfSqlForTheStateOfAnInstance() throws Exception {
+        start(CorrosionOptions.builder());
+        instance("UP", "a", "UP", "");
+        instance("SUSPECT", "b", "UP", "");
+        instance("KEPT", "c", "DOWN", CatalogTables.UNHEALTHY + "db DOWN");
+        instance("OUT", "d", "OUT_OF_SERVICE", "");
+        // Its agent has restarted since.
+        node.write(Statement.of("UPDATE services SET source = 'client', node_started = 1 WHERE service = 'b'"));
+
+        List<String> findings = commonFindings(0, 200);
+        for (Standing standing : Standing.values()) {
+            String word = standing.name();
+            Row row = node.query(Statement.of("SELECT * FROM service_instances WHERE instance_id = ?", word))
+                    .get(0);
+            String service = row.getString("service");
+
+            assertThat(row.get("standing")).isEqualTo(word);
+            assertThat(run("services").out()).containsPattern("(?m)^" + service + " .*:80 +" + word + " ");
+            assertThat(JsonPath.<List<String>>read(
+                            get("/console/api/instances?service=" + service, OPERATOR, 200), "rows[*].standing"))
+                    .containsExactly(word);
+            assertThat(JsonPath.<List<String>>read(
+                            get("/console/api/services", OPERATOR, 200),
+                            "rows[?(@." + word.toLowerCase(Locale.ROOT) + " == 1)].name"))
+                    .containsExactly(service);
+            if (standing != Standing.UP) {
+                assertThat(findings).anyMatch(text -> text.contains("Service " + service + " is " + word));
+            }
+        }
+    }
+
+    @Test
+    void allUseTheSameWordForTheStateOfTheNode() throws Exception {
+        start(CorrosionOptions.builder());
+
+        await().untilAsserted(() -> {
+            Object sync =
+                    new CorrosionHealthIndicator(node).health().getDetails().get("sync");
+            assertThat(((Map<?, ?>) sync).get("state")).isEqualTo("STANDALONE");
+            assertThat(run("status").out()).containsPattern("(?m)^data .* STANDALONE ");
+            assertThat(JsonPath.<String>read(get("/console/api/node", OPERATOR, 200), "state"))
+                    .isEqualTo("STANDALONE");
+        });
     }
 
     @Test
@@ -166,7 +213,7 @@ class DiagnosisTests {
         for (int i = 0; i < 13; i++) {
             instance("i" + i, "payroll" + i, "DOWN", "");
         }
-        assertThat(commonFindings(0, 200)).hasSize(11).last().asString().endsWith("that is up: 3.");
+        assertThat(commonFindings(0, 200)).hasSize(11).last().asString().endsWith("that is UP: 3.");
 
         assertThat(get("/v1/health", LIMITED, 200)).contains("incomplete").doesNotContain("payroll");
         try (CorrosionClient client = connect(LIMITED)) {

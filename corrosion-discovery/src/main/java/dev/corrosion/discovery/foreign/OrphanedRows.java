@@ -69,8 +69,8 @@ final class OrphanedRows implements Runnable {
                     Statement.of("DELETE " + rows, node, CatalogTables.API)));
         } else {
             log.warn(
-                    "Node {} is absent. The {} instances that were registered with it through Consul's API are called at most as a"
-                            + " last resort, and will be deleted: {}. They return if it starts with its data directory."
+                    "Node {} is absent. The {} instances that were registered with it through Consul's API are no longer UP,"
+                            + " and will be deleted: {}. They return if it starts with its data directory."
                             + " If that is lost, as after a restore from a backup,"
                             + " register them again",
                     node,

@@ -221,8 +221,8 @@ final class HealthMonitor {
                         "This application is DOWN: {}. {}",
                         report.detail(),
                         report.equals(NOT_LIVE)
-                                ? "It is not called"
-                                : "It is called only while its service has no healthy instance. To ignore an indicator,"
+                                ? "Callers see it as OUT"
+                                : "Callers see it as KEPT, and call it only while no instance is UP. To ignore an indicator,"
                                         + " set corrosion.discovery.health.group to a group without it");
             }
             reported = report;

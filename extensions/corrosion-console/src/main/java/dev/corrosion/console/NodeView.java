@@ -57,6 +57,7 @@ final class NodeView {
                 .with("missing", status.missingVersions())
                 .with("lagMillis", activity.replicationLag().toNanos() / MILLIS)
                 .with("synced", state.get().hasCaughtUp())
+                .with("state", state.get().phase().name())
                 .with("lastSync", activity.sync().last().map(Object::toString).orElse(null))
                 .with("subscriptions", status.subscriptions().size())
                 .with(

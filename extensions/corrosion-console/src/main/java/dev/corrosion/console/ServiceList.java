@@ -17,23 +17,13 @@ final class ServiceList {
     private static final String QUERY = """
             SELECT namespace, service, count(*) AS instances,
                 sum(callable AND standing = 'UP') AS up,
-                sum(callable AND standing IN ('SUSPECT', 'KEPT')) AS spare,
+                sum(callable AND standing = 'SUSPECT') AS suspect,
+                sum(callable AND standing = 'KEPT') AS kept,
                 sum(NOT callable OR standing = 'OUT') AS out
             FROM service_instances GROUP BY namespace, service COLLATE NOCASE ORDER BY service, namespace LIMIT 20000""";
 
-    /**
-     * Service in a namespace.
-     *
-     * @param spare instances that are called only if none is up
-     * @param out instances that are not called
-     */
-    record Service(String namespace, String name, long instances, long up, long spare, long out) {
-
-        /** Returns how many instances the load balancer chooses from. */
-        long called() {
-            return up > 0 ? up : spare;
-        }
-    }
+    /** Service in a namespace, with the number of its instances in each state. */
+    record Service(String namespace, String name, long instances, long up, long suspect, long kept, long out) {}
 
     private final Supplier<List<Service>> recent;
     private final Supplier<NodeStatus> status;
@@ -51,7 +41,8 @@ final class ServiceList {
                 row.getString("service"),
                 row.getLong("instances"),
                 row.getLong("up"),
-                row.getLong("spare"),
+                row.getLong("suspect"),
+                row.getLong("kept"),
                 row.getLong("out"));
     }
 
@@ -70,7 +61,7 @@ final class ServiceList {
     Fields answer(Call call) {
         List<Service> found = all().stream()
                 .filter(service -> Page.matches(call, service.name(), service.namespace()))
-                .sorted(Comparator.comparing((Service service) -> service.called() > 0))
+                .sorted(Comparator.comparing((Service service) -> service.out() < service.instances()))
                 .toList();
         return Page.of(found, call, ServiceList::view);
     }
@@ -81,7 +72,9 @@ final class ServiceList {
                 .with("name", service.name())
                 .with("instances", service.instances())
                 .with("up", service.up())
-                .with("spare", service.spare())
+                .with("suspect", service.suspect())
+                .with("kept", service.kept())
+                .with("spare", service.suspect() + service.kept())
                 .with("out", service.out())
                 .map();
     }

@@ -161,12 +161,23 @@ class ConsoleBrowserTests {
 
         assertThat(tab.text("#verdict")).contains("2 problems");
         assertThat(tab.text(".attention"))
-                .contains("No instance of service payments can be called. It reports DOWN: db: connection refused.");
+                .contains("Service payments is OUT, so it cannot be called. It reports DOWN: db: connection refused.");
         assertThat(tab.evaluate("document.title").asString()).isEqualTo("(2) shop-1 · Corrosion");
         tab.screenshot(TARGET.resolve("console-overview.png"));
         tab.click(".attention a");
         await().until(() -> tab.text("#verdict").isEmpty()); // the overview has the following text too
         await().until(() -> tab.text("#view").contains("It reports DOWN: db: connection refused."));
+    }
+
+    @Test
+    void listAndPageOfServiceUseTheWordsOfSql() {
+        logIn(TestApplication.TOKEN);
+
+        view("services", "payments");
+        assertThat(tab.text("#view thead")).containsSubsequence("UP", "SUSPECT", "KEPT", "OUT");
+        assertThat(tab.text("#view tbody")).containsSubsequence("payments", "OUT", "stock", "OUT", "shop", "UP");
+        view("instances/payments", "pay:1");
+        assertThat(tab.text("#view .state")).isEqualTo("OUT");
     }
 
     @ParameterizedTest

@@ -202,11 +202,12 @@ class ConsoleDataTests {
     @ParameterizedTest
     @CsvSource({
         "OUT, true, DOWN, no disk, , ALIVE, false, It reports DOWN: no disk",
-        "OUT, true, UP, , http: 503, ALIVE, false, A check fails: http: 503",
+        "OUT, true, UP, , http: 503, ALIVE, false, A check is critical: http: 503",
         "OUT, true, UP, , , , false, Its node is not a member of the cluster",
         "OUT, true, UP, , , ALIVE, true, 'Its node has restarted, and the instance has not registered again'",
-        "OUT, true, UP, , , LEFT, false, Its node was stopped",
-        "SUSPECT, true, UP, , , SUSPECT, false, Its node has not answered the last probe; called only if no instance is up",
+        "OUT, true, UP, , , LEFT, false, Its node has left",
+        "OUT, true, UP, , , DOWN, false, Its node is down",
+        "SUSPECT, true, UP, , , SUSPECT, false, Its node is suspect; called only if no instance is UP",
         "UP, false, UP, , , ALIVE, false, It is registered without a valid host and port",
         "UP, true, UP, , , ALIVE, false, ''"
     })

@@ -110,8 +110,8 @@ class PageBrowserIT {
         assertThat(states()).containsOnly("alive");
         await().untilAsserted(() -> assertThat(tab.text("#services"))
                 .contains("gateway", "orders", "stock", "america")
-                .contains("up")
-                .doesNotContain("out"));
+                .contains("UP")
+                .doesNotContain("OUT"));
     }
 
     @Test
@@ -249,7 +249,7 @@ class PageBrowserIT {
         await().until(() -> strings("seen").contains("down"));
         assertThat(strings("seen").stream().filter(state -> !state.equals("alive")))
                 .containsExactly("suspect", "down");
-        await().untilAsserted(() -> assertThat(texts("#services .state")).contains("out"));
+        await().untilAsserted(() -> assertThat(texts("#services .state")).contains("OUT"));
         await().until(() -> tab.text("#sql-result").matches("(?s).*stock\\s+1.*"));
         assertThat(tab.text("#news")).contains("stock-2 is down");
         await().until(() -> !tab.text("#orders").contains("not shipped yet"));

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
         name = "services",
         description = "Lists the registered instances of all services, or of one.",
         footer = {
-            "Column 'called': UP is called; SUSPECT and KEPT only if no instance is UP; OUT is not called.",
-            "Column 'reason': status reported by the instance, and failed checks with their output; else why it is not UP."
+            "Column 'called': the state. Callers use instances that are UP, else SUSPECT, else KEPT; never OUT.",
+            "Column 'reason': status reported by the instance, and checks that are not passing with their output; else why it is not UP."
         })
 final class ServicesCommand extends ListCommand {
 

@@ -149,8 +149,8 @@ final class StatusCommand extends AgentCommand {
     }
 
     private static String data(NodeStatus status, SyncState state) {
-        return status.tables().size() + " tables, " + Durations.bytes(status.databaseBytes()) + ", "
-                + freshness(status, state);
+        return status.tables().size() + " tables, " + Durations.bytes(status.databaseBytes()) + ", " + state.phase()
+                + " (" + freshness(status, state) + ")";
     }
 
     private static String freshness(NodeStatus status, SyncState state) {

@@ -131,9 +131,7 @@ class CommandTests {
                 agent.node.actorId());
 
         Result result = agent.run("status");
-        assertThat(result.out())
-                .contains("No instance of service orders can be called")
-                .doesNotContain("All is well");
+        assertThat(result.out()).contains("Service orders is OUT").doesNotContain("All is well");
         assertThat(result.status()).isZero();
         assertThat(agent.run("status", "--csv").out()).contains(",warning,");
 

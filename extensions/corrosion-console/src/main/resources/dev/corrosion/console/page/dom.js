@@ -28,4 +28,4 @@ export const link = (text, view, ...names) =>
   h('a', { href: '#' + [view, ...names.map(encodeURIComponent)].join('/'), 'data-key': [view, ...names].join('/') }, text);
 
 /** Text with a symbol for a state, which does not depend on colour alone. */
-export const state = (name, text = name) => h('span', { className: 'state ' + name }, text);
+export const state = (name, text = name) => h('span', { className: 'state ' + name.toLowerCase() }, text);

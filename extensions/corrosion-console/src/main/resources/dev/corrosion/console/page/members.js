@@ -21,7 +21,7 @@ export function showMembers() {
   });
   return {
     element: h('section', { 'aria-labelledby': 'title' }, h('h1', { id: 'title' }, 'Members'),
-      h('p', { className: 'note' }, 'The other nodes, as seen from this node. Unreachable nodes are listed first. ',
+      h('p', { className: 'note' }, 'The other nodes, as seen from this node. Nodes that are down or suspect are listed first. ',
         'Missing versions are transactions of a node that have not been replicated here yet.'), list.element),
     refresh: () => list.refresh()
   };

@@ -39,9 +39,9 @@ const target = ({ name, service }) => (service ? [`Instances of ${service}`, nam
 
 function numbers(node) {
   const facts = [
-    ['Nodes', `${count(node.present)} of ${count(node.members)}`, node.present === node.members ? 'all reachable' : 'reachable'],
-    ['Sync status', node.missing ? plural(node.missing, 'version') + ' missing' : node.synced ? 'Up to date' : 'Not caught up',
-      node.lastSync ? `last sync ${since(node.lastSync)} ago` : 'not synced yet'],
+    ['Nodes', `${count(node.present)} of ${count(node.members)}`, 'alive or suspect'],
+    ['Sync status', node.state, node.missing ? plural(node.missing, 'version') + ' missing'
+      : node.lastSync ? `last sync ${since(node.lastSync)} ago` : 'not synced yet'],
     ['Replication lag', node.lagMillis ? millis(node.lagMillis) : '–', node.lagMillis ? 'p99 of recent changes' : 'no recent changes'],
     ['Database size', bytes(node.databaseBytes), node.freeBytes === null ? '' : bytes(node.freeBytes) + ' free on disk'],
     ['Uptime', since(node.startedAt), 'version ' + node.software]

@@ -2,13 +2,15 @@ import { h, link, state } from './dom.js';
 import { count } from './format.js';
 import { PagedList, table } from './list.js';
 
+const STATES = ['UP', 'SUSPECT', 'KEPT', 'OUT']; // best first, named as in SQL and on the command line
+const MEANING = 'Callers use the instances that are UP. If there are none, they use those that are SUSPECT, and then those that are KEPT. They never use one that is OUT.';
+const having = (service, name) => service[name.toLowerCase()];
+
 const SERVICES = [
   { title: 'Service', cell: service => h('span', {}, link(service.name, 'instances', service.name),
     service.namespace === 'default' ? null : h('small', {}, service.namespace)) },
-  { title: 'Active', className: 'number', cell: service => count(service.up || service.spare) },
-  { title: 'Standby', className: 'number', cell: service => count(service.up ? service.spare : 0) },
-  { title: 'Unavailable', className: 'number', cell: service => count(service.out) },
-  { title: 'State', cell: service => (service.up ? state('up', 'available') : service.spare ? state('suspect', 'degraded') : state('down', 'unavailable')) }
+  ...STATES.map(name => ({ title: name, className: 'number', cell: service => count(having(service, name)) })),
+  { title: 'State', cell: service => state(STATES.find(name => having(service, name))) }
 ];
 
 /** Services with the numbers of their instances. */
@@ -18,20 +20,17 @@ export function showServices() {
   });
   return {
     element: h('section', { 'aria-labelledby': 'title' }, h('h1', { id: 'title' }, 'Services'),
-      h('p', { className: 'note' }, 'Active instances receive traffic. Standby instances become active only while no instance is up;',
-        ' the service is then degraded. ', link('All instances', 'instances')),
+      h('p', { className: 'note' }, MEANING, ' A service has the state of its best instance. ', link('All instances', 'instances')),
       list.element),
     refresh: () => list.refresh()
   };
 }
 
-const STANDINGS = { UP: ['up', 'active'], SUSPECT: ['suspect', 'standby'], KEPT: ['suspect', 'standby'], OUT: ['down', 'unavailable'] };
-
 const INSTANCES = [
   { title: 'Instance', className: 'mono', cell: instance => h('div', {}, instance.id,
     ['tags', 'metadata', 'checks'].map(name => instance[name] && h('small', {}, `${name}: ${instance[name]}`))) },
   { title: 'Service', cell: instance => instance.service },
-  { title: 'State', cell: instance => h('div', {}, state(...STANDINGS[instance.standing]),
+  { title: 'State', cell: instance => h('div', {}, state(instance.standing),
     instance.reason && h('small', {}, instance.reason + '.')) },
   { title: 'Address', className: 'mono', cell: instance => instance.address },
   { title: 'Node', cell: instance => instance.node },
@@ -46,11 +45,11 @@ export function showInstances(_node, service = '') {
     view: 'instances', position: 'after', filter: 'ID, address, node, zone or version',
     parameters: () => ({ service, only: only.checked ? 'out' : '' }),
     render: ({ rows }) => table('Instances', INSTANCES, rows)
-  }).add(h('label', { className: 'check' }, only, ' Unavailable only'));
+  }).add(h('label', { className: 'check' }, only, ' OUT only'));
   only.onchange = () => list.restart();
   return {
     element: h('section', { 'aria-labelledby': 'title' }, h('p', { className: 'path' }, link('Services', 'services')),
-      h('h1', { id: 'title' }, service || 'All instances'), list.element),
+      h('h1', { id: 'title' }, service || 'All instances'), h('p', { className: 'note' }, MEANING), list.element),
     refresh: () => list.refresh()
   };
 }

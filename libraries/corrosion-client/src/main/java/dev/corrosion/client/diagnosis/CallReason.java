@@ -23,10 +23,10 @@ public final class CallReason {
         if (!instance.getBoolean("callable") || "OUT".equals(instance.get("standing"))) {
             return cause(instance);
         }
-        return "UP".equals(instance.get("standing")) ? "" : cause(instance) + "; called only if no instance is up";
+        return "UP".equals(instance.get("standing")) ? "" : cause(instance) + "; called only if no instance is UP";
     }
 
-    /** Returns why an instance is not up. What it reported last may be out of date, so trouble of its node is named too. */
+    /** Returns why an instance is not UP. What it reported last may be out of date, so trouble of its node is named too. */
     static String cause(Row instance) {
         if (!instance.getBoolean("callable")) {
             return "It is registered without a valid host and port";
@@ -41,7 +41,7 @@ public final class CallReason {
             String detail = instance.getString("detail");
             return "It reports " + instance.get("status") + (detail == null || detail.isBlank() ? "" : ": " + detail);
         }
-        return instance.get("critical") == null ? "" : "A check fails: " + instance.get("critical");
+        return instance.get("critical") == null ? "" : "A check is critical: " + instance.get("critical");
     }
 
     private static String ofNode(Row instance) {
@@ -58,12 +58,12 @@ public final class CallReason {
         boolean outlivesNode = "api".equals(instance.get("source")) || "client".equals(instance.get("source"));
         return switch (state) {
             case "ALIVE" -> "";
-            case "LEFT" -> "Its node was stopped";
+            case "LEFT" -> "Its node has left";
             case "DOWN" ->
                 "KEPT".equals(instance.get("standing")) && !outlivesNode
-                        ? "Its node does not answer, nor do many others: this node may be the one that is cut off"
-                        : "Its node does not answer";
-            default -> "Its node has not answered the last probe";
+                        ? "Its node is down, as are many others: this node may be the one that is cut off"
+                        : "Its node is down";
+            default -> "Its node is suspect";
         };
     }
 }

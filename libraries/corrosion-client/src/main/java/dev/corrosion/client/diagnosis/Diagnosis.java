@@ -100,9 +100,7 @@ public final class Diagnosis {
                 + (down.size() > MAX_NAMES ? " and others" : "");
         return Optional.of(Finding.warning(
                 Subject.MEMBERS,
-                (down.size() == 1
-                                ? "Node " + names + " does not answer"
-                                : down.size() + " nodes do not answer: " + names)
+                (down.size() == 1 ? "Node " + names + " is down" : down.size() + " nodes are down: " + names)
                         + ". Look at the process and its log, and at the network in between."
                         + " A node that was removed on purpose disappears from the list by itself."));
     }

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Reads from the catalogue which services have no instance that is up, and which instances have lost their node. */
+/** Reads from the catalogue which services have no instance that is UP, and which instances have lost their node. */
 final class ServiceFindings implements Supplier<List<Finding>> {
 
     /** A node that only keeps the catalogue for others has its tables, but not its views. */
@@ -60,7 +60,7 @@ final class ServiceFindings implements Supplier<List<Finding>> {
         rows.forEach(row -> all.add(troubled(row)));
         if (omitted(rows) > 0) {
             all.add(Finding.warning(
-                    Subject.SERVICES, "Further services without an instance that is up: " + omitted(rows) + "."));
+                    Subject.SERVICES, "Further services without an instance that is UP: " + omitted(rows) + "."));
         }
     }
 
@@ -70,8 +70,8 @@ final class ServiceFindings implements Supplier<List<Finding>> {
         boolean out = row.getLong("best") == 0;
         long instances = row.getLong("instances");
         String state = out
-                ? "No instance of service " + name + " can be called. "
-                : "Service " + name + " has only instances that are called as a last resort. ";
+                ? "Service " + name + " is OUT, so it cannot be called. "
+                : "Service " + name + " is " + row.get("standing") + ": it is called, but no instance is UP. ";
         return new Finding(
                 Subject.SERVICES,
                 out,
