@@ -33,6 +33,10 @@
       <artifactId>corrosion-http</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-console</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webflux</artifactId>
     </dependency>
@@ -57,89 +61,6 @@
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
-    </dependency>
-
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-webflux-test</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- used by the tests of the manual, which compile its code and compare docs/reference/properties.md with the metadata -->
-    <dependency>
-      <groupId>dev.corrosion</groupId>
-      <artifactId>corrosion-config</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- used by the test of the dependencies between modules -->
-    <dependency>
-      <groupId>dev.corrosion</groupId>
-      <artifactId>corrosion-agent</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.corrosion</groupId>
-      <artifactId>corrosion-cli</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.corrosion</groupId>
-      <artifactId>corrosion-spring-boot-starter-test</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-data-jpa</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-data-jdbc</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.mybatis</groupId>
-      <artifactId>mybatis</artifactId>
-      <version>${mybatis.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- schemas of Kubernetes, for the test of the manifests in deploy -->
-    <dependency>
-      <groupId>io.kubernetes</groupId>
-      <artifactId>client-java-api</artifactId>
-      <version>${kubernetes-models.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>com.squareup.okhttp3</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.swagger</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.fasterxml.jackson.core</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- tests of the page in the profile "browser" -->
-    <dependency>
-      <groupId>dev.corrosion</groupId>
-      <artifactId>corrosion-console</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>axe-core</artifactId>
-      <version>${axe-core.version}</version>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -170,4 +91,100 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- With -Dmaven.test.skip, as in ./demo, Maven neither builds nor downloads what only the tests need. -->
+      <id>test-dependencies</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-webflux-test</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <!-- used by the tests of the manual, which compile its code and compare docs/reference/properties.md with the metadata -->
+        <dependency>
+          <groupId>dev.corrosion</groupId>
+          <artifactId>corrosion-config</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <!-- used by the test of the dependencies between modules -->
+        <dependency>
+          <groupId>dev.corrosion</groupId>
+          <artifactId>corrosion-agent</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.corrosion</groupId>
+          <artifactId>corrosion-cli</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.corrosion</groupId>
+          <artifactId>corrosion-spring-boot-starter-test</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-data-jpa</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-data-jdbc</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.mybatis</groupId>
+          <artifactId>mybatis</artifactId>
+          <version>${mybatis.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.tngtech.archunit</groupId>
+          <artifactId>archunit-junit5</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <!-- schemas of Kubernetes, for the test of the manifests in deploy -->
+        <dependency>
+          <groupId>io.kubernetes</groupId>
+          <artifactId>client-java-api</artifactId>
+          <version>${kubernetes-models.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>com.squareup.okhttp3</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>io.swagger</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>com.fasterxml.jackson.core</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <!-- tests of the page in the profile "browser" -->
+        <dependency>
+          <groupId>dev.corrosion</groupId>
+          <artifactId>corrosion-console</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.webjars.npm</groupId>
+          <artifactId>axe-core</artifactId>
+          <version>${axe-core.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -1,4 +1,6 @@
 # Three applications in one jar, selected by --spring.profiles.active=gateway, orders or stock
+server:
+  address: 127.0.0.1 # the page and the console show all data without a login
 spring:
   profiles:
     default: gateway
@@ -28,6 +30,8 @@ spring:
             connect-timeout: 500
             read-timeout: 5000
 corrosion:
+  console:
+    enabled: true # at /corrosion; console.html opens it with the token below
   http:
     base-path: /corrosion # used by the SQL section of the page
     durable-subscriptions: false
@@ -56,6 +60,7 @@ spring:
         webflux:
           enabled: true
           default-filters:
+            - PreserveHostHeader # the services check it before they hand out their token
             - Retry=3 # applies to GET requests only by default
           routes:
             - id: orders

@@ -29,6 +29,7 @@ export const state = name => h('span', { className: 'state ' + name.toLowerCase(
 export async function call(method, path, body) {
   const response = await fetch(path, {
     method,
+    cache: 'no-store', // otherwise the browser makes requests for the same address wait for each other
     headers: body ? { 'Content-Type': 'application/json' } : {},
     body: body && JSON.stringify(body)
   });

@@ -18,7 +18,7 @@ if (me.service !== 'gateway') {
 }
 showCluster(me.node);
 showServices();
-showCalls();
+showCalls(me.service === 'gateway');
 showShop();
 showSql();
 connect();

@@ -2,10 +2,13 @@ package dev.corrosion.sample;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,7 +75,6 @@ public final class SampleNode implements AutoCloseable {
                     "-jar",
                     Path.of("target", "sample-app.jar").toAbsolutePath().toString(),
                     "--spring.profiles.active=" + profile,
-                    "--server.address=127.0.0.1",
                     "--server.port=0",
                     "--corrosion.node.name=" + name,
                     "--corrosion.cluster.host=127.0.0.1",
@@ -131,8 +133,18 @@ public final class SampleNode implements AutoCloseable {
                 .thenApply(HttpResponse::statusCode);
     }
 
-    int status(String path) {
+    public int status(String path) {
         return statusOfGet(path).join();
+    }
+
+    /** Returns the status line of the response to a request for another host name, which HttpClient does not send. */
+    String statusLine(String path, String host) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            String request = "GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            return response.lines().findFirst().orElse("");
+        }
     }
 
     /** Returns the IDs of the other members that this node considers alive. */

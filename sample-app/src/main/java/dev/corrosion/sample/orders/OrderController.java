@@ -55,6 +55,9 @@ class OrderController {
             String takenBy,
             @Nullable String shippedBy) {}
 
+    /** Stock level, with the names of the instances of orders and stock that the call went through. */
+    record Availability(String item, int onHand, String askedBy, String answeredBy) {}
+
     /** Returns the latest orders of all nodes from the local copy of the database. */
     @GetMapping
     Flux<Order> latest() {
@@ -66,8 +69,10 @@ class OrderController {
      * block.
      */
     @GetMapping("/availability/{item}")
-    Mono<StockClient.Level> availability(@PathVariable String item) {
-        return Mono.fromCallable(() -> stock.level(item)).subscribeOn(Schedulers.boundedElastic());
+    Mono<Availability> availability(@PathVariable String item) {
+        return Mono.fromCallable(() -> stock.level(item))
+                .subscribeOn(Schedulers.boundedElastic())
+                .map(level -> new Availability(level.item(), level.onHand(), self, level.answeredBy()));
     }
 
     /**

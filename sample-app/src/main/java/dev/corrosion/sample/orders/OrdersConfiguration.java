@@ -1,6 +1,10 @@
 package dev.corrosion.sample.orders;
 
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.cloud.openfeign.EnableFeignClients;
+import org.springframework.cloud.openfeign.FeignClientFactory;
+import org.springframework.cloud.openfeign.support.FeignHttpMessageConverters;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Profile;
 
@@ -8,4 +12,12 @@ import org.springframework.context.annotation.Profile;
 @Configuration(proxyBeanMethods = false)
 @EnableFeignClients
 @Profile("orders")
-class OrdersConfiguration {}
+class OrdersConfiguration {
+
+    /** OpenFeign 5.0.2 creates its converters in the first call, and other calls fail meanwhile. */
+    @Bean
+    SmartInitializingSingleton feignConverters(FeignClientFactory clients) {
+        return () ->
+                clients.getInstance("stock", FeignHttpMessageConverters.class).getConverters();
+    }
+}

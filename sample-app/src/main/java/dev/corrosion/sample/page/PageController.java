@@ -10,9 +10,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
 import org.springframework.http.codec.ServerSentEvent;
+import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 import reactor.core.publisher.Flux;
@@ -33,8 +35,10 @@ class PageController {
             "SELECT id, name, region, state, host || ':' || port AS address FROM corrosion_members ORDER BY name, id";
 
     private static final String INSTANCES = """
-            SELECT i.instance_id, i.service, m.name, i.host || ':' || i.port AS address, i.standing, i.zone
+            SELECT i.instance_id, i.service, i.node_id, m.name, i.host || ':' || i.port AS address, i.standing, i.zone,
+                s.node IS NOT NULL AS slow
             FROM service_instances i LEFT JOIN corrosion_members m ON m.id = i.node_id
+                LEFT JOIN slow_nodes s ON s.node = i.node_id
             WHERE i.port > 0 ORDER BY i.service, address""";
 
     private static final String STOCK = """
@@ -49,18 +53,28 @@ class PageController {
     private final LiveStreams liveStreams;
     private final Pulses pulses;
     private final CountRace race;
+    private final Slowdown slowdown;
 
-    PageController(CorrosionTemplate corrosion, LiveStreams liveStreams, Pulses pulses, CountRace race) {
+    PageController(
+            CorrosionTemplate corrosion, LiveStreams liveStreams, Pulses pulses, CountRace race, Slowdown slowdown) {
         this.corrosion = corrosion;
         this.liveStreams = liveStreams;
         this.pulses = pulses;
         this.race = race;
+        this.slowdown = slowdown;
     }
 
     record NodeRow(String id, String name, String region, String state, String address) {}
 
     record InstanceRow(
-            String instanceId, String service, @Nullable String name, String address, String standing, String zone) {}
+            String instanceId,
+            String service,
+            String nodeId,
+            @Nullable String name,
+            String address,
+            String standing,
+            String zone,
+            boolean slow) {}
 
     record StockRow(
             String item,
@@ -96,6 +110,16 @@ class PageController {
     @PostMapping("/races/{item}")
     Flux<CountRace.Count> race(@PathVariable String item) {
         return race.run(item);
+    }
+
+    @PutMapping("/slow-nodes/{node}")
+    Mono<Void> makeSlow(@PathVariable String node) {
+        return slowdown.start(node).then();
+    }
+
+    @DeleteMapping("/slow-nodes/{node}")
+    Mono<Void> makeNormal(@PathVariable String node) {
+        return slowdown.end(node).then();
     }
 
     private <T> Flux<ServerSentEvent<Object>> rows(String name, Class<T> type, String sql) {

@@ -4,11 +4,13 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.http.autoconfigure.CorrosionHttpProperties;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.core.env.Environment;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestMapping;
@@ -23,6 +25,8 @@ import reactor.core.publisher.Mono;
 @RestController
 @RequestMapping("/api")
 class ServiceController {
+
+    private static final Set<String> LOCAL_HOSTS = Set.of("localhost", "127.0.0.1");
 
     private final Corrosion corrosion;
     private final Environment environment;
@@ -51,7 +55,7 @@ class ServiceController {
      */
     record WhoAmI(String service, String name, String node, long pid, int port) {}
 
-    /** Token with which the page reads from the HTTP API of this node. */
+    /** Token with which the page and the console read from this node. */
     record ReadToken(String token) {}
 
     record Instance(String instanceId, String uri, Map<String, String> metadata) {
@@ -75,8 +79,12 @@ class ServiceController {
                 environment.getProperty("local.server.port", Integer.class, 0));
     }
 
+    /** Checks the host name, because any website can make its own name resolve to this machine (DNS rebinding). */
     @GetMapping("/read-token")
-    ReadToken readToken() {
+    ReadToken readToken(ServerHttpRequest request) {
+        if (!LOCAL_HOSTS.contains(String.valueOf(request.getURI().getHost()))) {
+            throw new ResponseStatusException(HttpStatus.FORBIDDEN, "Open this page at localhost or 127.0.0.1");
+        }
         return new ReadToken(api.tokens().get(0).token());
     }
 

@@ -61,6 +61,7 @@ class PageBrowserIT {
                 start("stock-2", "stock", "america", bootstrap));
         starting.forEach(node -> nodes.add(node.ready()));
         await().until(() -> gateway.aliveMembers().size() == nodes.size() - 1);
+        await().until(() -> gateway.status("/orders/availability/tea") == 200); // the page calls at once
         chromium = Chromium.start(Path.of(System.getProperty("browser")), TARGET.resolve("browser.log"));
     }
 
@@ -91,6 +92,7 @@ class PageBrowserIT {
         tab.navigate(nodes.get(0).url());
         await().until(() -> states().size() == nodes.size());
         await().until(() -> tab.text("#sql-status").startsWith("Live:"));
+        await().until(() -> texts("#shares button").size() == nodes.size() - 1);
     }
 
     @AfterEach
@@ -183,8 +185,7 @@ class PageBrowserIT {
         tab.prefer(scheme);
         tab.click("#pulse");
         await().until(() -> tab.text("#pulse-result").startsWith("All 4 nodes have responded"));
-        tab.click("#calls");
-        await().until(() -> tab.isTrue("document.querySelectorAll('#strip i').length > 40"));
+        await().until(() -> share("orders-1") == 100);
         tab.click("#calls");
         tab.screenshot(TARGET.resolve("page-" + scheme + ".png"));
 
@@ -225,6 +226,17 @@ class PageBrowserIT {
     }
 
     @Test
+    @Order(8)
+    void linkOpensConsoleWithoutLoginAndReadOnly() {
+        tab.click("#calls");
+        tab.navigate(tab.evaluate("document.querySelector('#console').href").asString());
+
+        // Evaluation fails while the browser changes the page.
+        await().ignoreExceptions().until(() -> tab.text("#view").contains("Read-only"));
+        assertThat(tab.text("#self")).startsWith("gateway");
+    }
+
+    @Test
     @Order(9)
     void killedNodeBecomesSuspectThenDown() {
         tab.evaluate("""
@@ -234,8 +246,7 @@ class PageBrowserIT {
                         .find(row => row.textContent.includes('stock-2')).querySelector('.state').textContent;
                     if (seen.at(-1) !== state) seen.push(state);
                 }).observe(document.querySelector('#nodes'), { childList: true, subtree: true })""");
-        tab.click("#calls");
-        await().until(() -> tab.text("#tally").contains("stock-2"));
+        await().until(() -> share("stock-2") > 0);
         assertThat(tab.text("#sql-result")).containsPattern("stock\\s+2");
 
         nodes.remove(3).kill();
@@ -253,8 +264,8 @@ class PageBrowserIT {
         await().until(() -> tab.text("#sql-result").matches("(?s).*stock\\s+1.*"));
         assertThat(tab.text("#news")).contains("stock-2 is down");
         await().until(() -> !tab.text("#orders").contains("not shipped yet"));
-        tab.click("#calls");
-        assertThat(tab.text("#tally")).contains("failed 0");
+        await().until(() -> share("stock-1") == 100);
+        assertThat(tab.text("#tally")).endsWith(", 0 failed");
         tab.screenshot(TARGET.resolve("page-down.png"));
         tab.prefer("dark");
         assertThat(tab.checkAccessibility().get("violations")).isEmpty();
@@ -263,6 +274,12 @@ class PageBrowserIT {
     private void query(String sql) {
         tab.evaluate("document.querySelector('#query').value = " + Tab.quoted(sql));
         tab.click("#sql .primary");
+    }
+
+    /** Returns an instance's share of the recent calls in percent, or -1 if there is none yet. */
+    private int share(String instance) {
+        String digits = tab.text("#calls-" + instance + " .share").replaceAll("\\D", "");
+        return digits.isEmpty() ? -1 : Integer.parseInt(digits);
     }
 
     private List<String> states() {

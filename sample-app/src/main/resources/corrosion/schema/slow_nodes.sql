@@ -1,0 +1,4 @@
+-- Nodes that delay their responses, to show how the load balancer reacts.
+CREATE TABLE slow_nodes (
+    node TEXT NOT NULL PRIMARY KEY
+);
