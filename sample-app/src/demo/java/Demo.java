@@ -1,13 +1,14 @@
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -27,11 +28,24 @@ final class Demo {
 
     private static final Duration FORM_TIMEOUT = Duration.ofSeconds(180);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
-    private static final long POLL_MILLIS = 100;
+    private static final int REQUEST_TIMEOUT_MILLIS = 2000;
+    private static final long POLL_MILLIS = 200;
+    private static final int PROGRESS_SECONDS = 3;
     private static final int SECRET_BYTES = 32;
     private static final List<String> REGIONS = List.of("europe", "america", "asia");
     private static final int TAIL_LINES = 40;
+
+    /** Options for a quick start rather than for throughput. A class archive would cost more than it saves in one run. */
+    private static final List<String> JAVA = List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xms128m",
+            "-Xmx128m",
+            "-XX:MetaspaceSize=128m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:CompileThresholdScaling=3",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote");
 
     private final Path jar;
     private final List<Role> roles;
@@ -40,7 +54,6 @@ final class Demo {
     private final String secret;
     private final List<String> peers;
     private final List<Node> nodes = new ArrayList<>();
-    private final HttpClient http = HttpClient.newHttpClient();
     private volatile boolean stopping;
 
     /** Profile, name and region of a process. The regions are simulated; all processes run on this machine. */
@@ -102,15 +115,12 @@ final class Demo {
         long begin = System.nanoTime();
         startNodes();
         awaitCluster(begin);
-        double seconds = (System.nanoTime() - begin) / (double) TimeUnit.SECONDS.toNanos(1);
-        System.out.printf("Cluster formed after %.1f s.%n%n", seconds);
-        for (Node node : nodes) {
-            System.out.printf(
-                    "  %-9s %s  (process %d)%n",
-                    node.role().name(), node.url(), node.process().pid());
-        }
-        System.out.println("\nOpen " + nodes.get(0).url()
-                + " in a browser. To see how the cluster handles a crash, kill a process:");
+        System.out.printf("Cluster formed after %.1f s. Open in a browser:%n%n", seconds(begin));
+        System.out.println("  the sample   " + nodes.get(0).url());
+        System.out.println("  the console  " + nodes.get(0).url() + "/console.html");
+        System.out.println(
+                "\nChoose \"Make slow\" on the page of the sample, and watch the calls move to another instance.");
+        System.out.println("To see how the cluster handles a crash, kill a process:");
         System.out.println("  kill -9 " + nodes.get(nodes.size() - 1).process().pid());
         System.out.println("\nTo add your own application to this cluster, start it with");
         System.out.println("  export CORROSION_CLUSTER_BOOTSTRAP=" + peers.get(0));
@@ -134,24 +144,40 @@ final class Demo {
         }
     }
 
-    private void startNodes() throws IOException {
+    private void startNodes() throws IOException, InterruptedException {
+        Path application = extract();
         for (int i = 0; i < roles.size(); i++) {
-            nodes.add(startNode(i));
+            nodes.add(startNode(application, i));
         }
     }
 
-    private Node startNode(int index) throws IOException {
+    /** Extracts the libraries from the jar, because classes load more slowly from nested jars. Returns the jar to run. */
+    private Path extract() throws IOException, InterruptedException {
+        Path destination = directory.resolve("application");
+        Process process = java(
+                        "-Djarmode=tools", "-jar", jar.toString(), "extract", "--destination", destination.toString())
+                .inheritIO()
+                .start();
+        if (process.waitFor() != 0) {
+            throw new DemoException("cannot extract " + jar + "; delete it, and run ./demo again");
+        }
+        return destination.resolve(jar.getFileName());
+    }
+
+    private static ProcessBuilder java(String... arguments) {
+        return new ProcessBuilder(
+                Stream.concat(JAVA.stream(), Stream.of(arguments)).toList());
+    }
+
+    private Node startNode(Path application, int index) throws IOException {
         Role role = roles.get(index);
         Path home = Files.createDirectory(directory.resolve(role.name()));
         Path log = home.resolve("sample.log");
         String self = peers.get(index);
         List<String> others = peers.stream().filter(peer -> !peer.equals(self)).toList();
-        ProcessBuilder builder = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
-                        "-XX:TieredStopAtLevel=1",
+        ProcessBuilder builder = java(
                         "-jar",
-                        jar.toString(),
+                        application.toString(),
                         "--server.address=127.0.0.1",
                         "--server.port=" + (firstPort + index),
                         "--spring.profiles.active=" + role.profile(),
@@ -181,31 +207,50 @@ final class Demo {
         }
     }
 
+    /** Waits until each node sees all others, and reports the progress. */
     private void awaitCluster(long begin) throws InterruptedException {
-        for (Node node : nodes) {
-            while (aliveMembers(node) < roles.size() - 1) {
-                if (!node.process().isAlive()) {
+        List<Node> waiting = new ArrayList<>(nodes);
+        long reported = System.nanoTime();
+        while (!waiting.isEmpty()) {
+            Thread.sleep(POLL_MILLIS);
+            for (Node node : List.copyOf(waiting)) {
+                int others = aliveMembers(node);
+                if (others >= roles.size() - 1) {
+                    waiting.remove(node);
+                    System.out.printf(
+                            "  %-9s %s  (process %d)%n",
+                            node.role().name(), node.url(), node.process().pid());
+                } else if (!node.process().isAlive()) {
                     throw new DemoException(
                             node.role().name() + " exited during startup. Last lines of its log:\n" + tail(node));
-                }
-                if (System.nanoTime() - begin > FORM_TIMEOUT.toNanos()) {
-                    throw new DemoException(node.role().name() + " sees only " + Math.max(0, aliveMembers(node))
-                            + " of " + (roles.size() - 1) + " other nodes after " + FORM_TIMEOUT.toSeconds()
+                } else if (System.nanoTime() - begin > FORM_TIMEOUT.toNanos()) {
+                    throw new DemoException(node.role().name() + " sees only " + Math.max(0, others) + " of "
+                            + (roles.size() - 1) + " other nodes after " + FORM_TIMEOUT.toSeconds()
                             + " s. Last lines of its log:\n" + tail(node));
                 }
-                Thread.sleep(POLL_MILLIS);
+            }
+            if (waiting.size() == nodes.size() && seconds(reported) >= PROGRESS_SECONDS) {
+                reported = System.nanoTime();
+                System.out.printf("  still starting after %.0f s%n", seconds(begin));
             }
         }
     }
 
+    private static double seconds(long since) {
+        return (System.nanoTime() - since) / (double) TimeUnit.SECONDS.toNanos(1);
+    }
+
     /** Returns the number of other members that the node considers alive, or -1 if it does not respond yet. */
-    private int aliveMembers(Node node) throws InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(node.url() + "/actuator/corrosion/members"))
-                .timeout(REQUEST_TIMEOUT)
-                .build();
+    private static int aliveMembers(Node node) {
         try {
-            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-            return response.statusCode() == 200 ? response.body().split("\"ALIVE\"", -1).length - 1 : -1;
+            URLConnection connection = URI.create(node.url() + "/actuator/corrosion/members")
+                    .toURL()
+                    .openConnection(Proxy.NO_PROXY);
+            connection.setConnectTimeout(REQUEST_TIMEOUT_MILLIS);
+            connection.setReadTimeout(REQUEST_TIMEOUT_MILLIS);
+            try (InputStream body = connection.getInputStream()) {
+                return new String(body.readAllBytes(), StandardCharsets.UTF_8).split("\"ALIVE\"", -1).length - 1;
+            }
         } catch (IOException e) {
             return -1;
         }
