@@ -61,6 +61,7 @@ class ModuleDependenciesTests {
             Map.entry(
                     "discovery",
                     Set.of(
+                            "dev.corrosion.client.traffic",
                             "dev.corrosion.spring.internal",
                             "dev.corrosion.client",
                             "dev.corrosion.spring",
@@ -78,6 +79,7 @@ class ModuleDependenciesTests {
             Map.entry(
                     "console",
                     Set.of(
+                            "dev.corrosion.client.traffic",
                             "dev.corrosion.spring.internal",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.spring.autoconfigure",
@@ -120,6 +122,7 @@ class ModuleDependenciesTests {
             Map.entry(
                     "cli",
                     Set.of(
+                            "dev.corrosion.client.traffic",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.client",
                             "dev.corrosion.tls",

@@ -17,14 +17,15 @@ public interface CatalogService {
      */
     List<CorrosionServiceInstance> candidates();
 
-    /** Returns the instances with the best standing among the given ones, in the same order. */
+    /** Returns the instances with the best standing among the given ones, in the same order. If a traffic rule gives
+     * some of them a share of the calls, they are copies with the weights that follow from it. */
     static List<CorrosionServiceInstance> best(List<CorrosionServiceInstance> candidates) {
         Standing best = candidates.stream()
                 .map(CorrosionServiceInstance::getStanding)
                 .min(Standing::compareTo)
                 .orElse(Standing.OUT);
-        return candidates.stream()
+        return CorrosionServiceInstance.weighted(candidates.stream()
                 .filter(instance -> instance.getStanding() == best)
-                .toList();
+                .toList());
     }
 }

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.Internal;
+import dev.corrosion.client.traffic.TrafficRule;
 import dev.corrosion.spring.CorrosionSchema;
 import java.util.Locale;
 
@@ -9,7 +10,8 @@ import java.util.Locale;
  *
  * <p>{@code machines} has one row per node, {@code services} one per instance, {@code checks} one per check of an
  * instance. A row is written only by the node in its {@code node_id}; other nodes delete it after that node has been absent
- * for long. Times are milliseconds since the epoch, lists and maps are JSON.
+ * for long. {@code traffic_rules} has what operators want; it acts through rows in {@code checks}, which any node may write.
+ * Times are milliseconds since the epoch, lists and maps are JSON.
  *
  * <p>Instances with {@code source = 'client'} were registered by applications that use the node as their agent, those with
  * {@code source = 'api'} through Consul's API. Both survive a restart of the node; see {@link Standing#SUSPECT}.
@@ -45,6 +47,10 @@ public final class CatalogTables {
     /** SQL condition for {@code checks c} that fail. Any program may write a status, so unknown ones count as critical. */
     public static final String CRITICAL = "upper(c.status) NOT IN ('PASSING', 'WARNING')";
 
+    /** SQL for the share that {@code checks c} of a traffic rule gives, in hundredths of a percent. */
+    public static final String SHARE =
+            "abs(CAST(iif(json_valid(c.definition), json_extract(c.definition, '$.share'), 0) AS INTEGER) % 10001)";
+
     /** Nodes that went down within this many milliseconds of each other count as lost together. */
     public static final long LOST_TOGETHER_MILLIS = 60_000;
 
@@ -52,7 +58,7 @@ public final class CatalogTables {
     static final String SERVING = "(status = 'UP' OR status = 'DOWN' AND status_detail GLOB '" + UNHEALTHY + "*')";
 
     private static final String TABLES = """
-            -- corrosion:priority machines services checks
+            -- corrosion:priority machines services checks traffic_rules
             CREATE TABLE machines (
                 node_id TEXT NOT NULL PRIMARY KEY,
                 name TEXT NOT NULL DEFAULT '',
@@ -101,15 +107,33 @@ public final class CatalogTables {
                 updated_at INTEGER NOT NULL DEFAULT 0,
                 PRIMARY KEY (instance_id, check_id)
             );
+            CREATE TABLE traffic_rules (
+                -- @corrosion latest-write-wins
+                -- @corrosion expires-at expires_at
+                namespace TEXT NOT NULL DEFAULT 'default',
+                service TEXT NOT NULL DEFAULT '',
+                instance TEXT NOT NULL DEFAULT '',
+                machine TEXT NOT NULL DEFAULT '',
+                version TEXT NOT NULL DEFAULT '',
+                share REAL DEFAULT 0 CHECK (share BETWEEN 0 AND 100),
+                set_by TEXT NOT NULL DEFAULT '',
+                reason TEXT NOT NULL DEFAULT '',
+                updated_at INTEGER NOT NULL DEFAULT 0,
+                expires_at INTEGER,
+                seen INTEGER,
+                PRIMARY KEY (namespace, service, instance, machine, version)
+            );
             """;
 
     /**
      * {@code service_nodes.standing} is the ordinal of {@link Standing}: 0 for UP to 3 for OUT. {@code
      * healthy_instances} compares standings by name, where UP sorts above SUSPECT and SUSPECT above KEPT. It uses a
      * window function partitioned by service with BINARY collation: only then does SQLite push a condition on the
-     * service down, instead of reading all services.
+     * service down, instead of reading all services. Where a traffic rule gives a share, {@code weight} is the part of the calls in
+     * hundredths of a percent.
      */
-    private static final String VIEWS = String.format(Locale.ROOT, """
+    private static final String VIEWS =
+            String.format(Locale.ROOT, """
             CREATE VIEW service_nodes AS
                 SELECT id AS node_id, started_at, state, CASE
                     WHEN state = 'ALIVE' THEN 0
@@ -147,12 +171,19 @@ public final class CatalogTables {
                 FROM services s LEFT JOIN service_nodes n ON n.node_id = s.node_id;
             CREATE VIEW healthy_instances AS
                 SELECT instance_id, namespace, service, service_group, node_id, node_started, host, port, secure,
-                    scheme, zone, version, weight, tags, metadata, source, status, status_detail, registered_at,
-                    updated_at, callable, standing
-                FROM (SELECT *, max(standing) FILTER (WHERE callable AND standing <> 'OUT')
-                        OVER (PARTITION BY namespace, service COLLATE BINARY) AS best FROM service_instances)
-                WHERE callable AND standing = best;
-            """, LOST_TOGETHER_MILLIS, SERVING, CRITICAL);
+                    scheme, zone, version,
+                    iif(given = 0, weight, max(1, CAST(round(coalesce(share, 10000 - given) * part) AS INTEGER))) AS weight,
+                    tags, metadata, source, status, status_detail, registered_at, updated_at, callable, standing
+                FROM (SELECT *, round(total(share * part) OVER (PARTITION BY namespace, service COLLATE BINARY)) AS given
+                    FROM (SELECT *, own / total(own) OVER (PARTITION BY namespace, service COLLATE BINARY, rule) AS part
+                        FROM (SELECT s.*, iif(typeof(weight) = 'integer', max(1, weight), 1) AS own,
+                                nullif(%4$s, 0) AS share, iif(%4$s > 0, c.definition, NULL) AS rule,
+                                max(standing) FILTER (WHERE callable AND standing <> 'OUT')
+                                    OVER (PARTITION BY namespace, service COLLATE BINARY) AS best
+                            FROM service_instances s LEFT JOIN checks c ON c.instance_id = s.instance_id AND c.check_id = '%5$s')
+                        WHERE callable AND standing = best))
+                WHERE share IS NOT NULL OR given < 10000;
+            """, LOST_TOGETHER_MILLIS, SERVING, CRITICAL, SHARE, TrafficRule.CHECK);
 
     /** Schema to contribute to the node. */
     public static final CorrosionSchema SCHEMA = new CorrosionSchema("corrosion-discovery", TABLES + VIEWS);

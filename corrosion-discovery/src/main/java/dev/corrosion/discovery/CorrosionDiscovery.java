@@ -246,6 +246,17 @@ public final class CorrosionDiscovery implements AutoCloseable {
         return source.unconnected().isConclusive();
     }
 
+    /** Returns all instances of a service by key, also those that {@link #instances(String)} leaves out. Does not block. */
+    @Internal
+    public List<ExplainedInstance> explain(String serviceId) {
+        String key = ServiceName.normalize(serviceId);
+        Catalog now = Objects.requireNonNullElse(source.latest(), Catalog.EMPTY);
+        return ExplainedInstance.of(
+                now.namespace(options.namespace()).service(key).instances(),
+                options.filter(key),
+                options.includeUnhealthy());
+    }
+
     InstanceIndex catalog() {
         return catalog;
     }
@@ -317,7 +328,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
         try {
             return rows.stream()
                     .map(row -> ServiceRow.parse(
-                            row, Standing.valueOf(Columns.text(row, "standing")), new InvalidRowLogger()))
+                            row, Standing.valueOf(Columns.text(row, "standing")), null, new InvalidRowLogger()))
                     .filter(Objects::nonNull)
                     .toList();
         } catch (NoSuchElementException e) {

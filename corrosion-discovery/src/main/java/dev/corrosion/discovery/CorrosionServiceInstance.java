@@ -1,10 +1,13 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.internal.AddressText;
 import java.net.URI;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.DefaultServiceInstance;
 
@@ -13,7 +16,8 @@ import org.springframework.cloud.client.DefaultServiceInstance;
  *
  * <p>The metadata contains what was registered and, from their own columns, {@code zone}, {@code group}, {@code
  * version}, {@code weight}, {@code secure} and {@code tags}, where Spring Cloud and applications look for them. It also
- * contains {@code standing}, unless that is {@link Standing#UP}.
+ * contains {@code standing}, unless that is {@link Standing#UP}. If a traffic rule changes its calls, {@code traffic-rule}
+ * says so, and {@code weight} is the one that follows from the rule.
  */
 public final class CorrosionServiceInstance extends DefaultServiceInstance {
 
@@ -22,6 +26,7 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
     private final List<String> tags;
     private final String status;
     private final Standing standing;
+    private final Shares.@Nullable Share share;
 
     /** Null until it is asked for: most instances are never called from here, and it would double their size. */
     private volatile @Nullable URI uri;
@@ -42,7 +47,7 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
             boolean secure,
             String scheme,
             Map<String, String> metadata) {
-        this(instanceId, serviceId, nodeId, host, port, secure, scheme, metadata, List.of(), "UP", Standing.UP);
+        this(instanceId, serviceId, nodeId, host, port, secure, scheme, metadata, List.of(), "UP", Standing.UP, null);
     }
 
     CorrosionServiceInstance(
@@ -56,14 +61,51 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
             Map<String, String> metadata,
             List<String> tags,
             String status,
-            Standing standing) {
+            Standing standing,
+            Shares.@Nullable Share share) {
         super(instanceId, serviceId, AddressText.bracketed(host), port, secure, Map.copyOf(metadata));
         this.nodeId = nodeId;
         this.scheme = scheme.isEmpty() ? (secure ? "https" : "http") : scheme;
         this.tags = List.copyOf(tags);
         this.status = status;
         this.standing = standing;
+        this.share = share;
         createUri(); // throws if there is none
+    }
+
+    /** Returns the instances with the weights that traffic rules give them, without those that get no calls. */
+    static List<CorrosionServiceInstance> weighted(List<CorrosionServiceInstance> chosen) {
+        var weights = Shares.weights(chosen, one -> one.share, CorrosionServiceInstance::weight);
+        return weights.isEmpty()
+                ? chosen
+                : chosen.stream().flatMap(one -> one.with(weights.get(one))).toList();
+    }
+
+    private long weight() {
+        String weight = getMetadata().getOrDefault("weight", "");
+        return weight.matches("[0-9]{1,18}") ? Long.parseLong(weight) : 1;
+    }
+
+    private Stream<CorrosionServiceInstance> with(Shares.@Nullable Weight weight) {
+        if (weight == null || weight.value() == 0) {
+            return Stream.empty();
+        }
+        Map<String, String> all = new HashMap<>(getMetadata());
+        all.putAll(weight.metadata());
+        String id = String.valueOf(getInstanceId());
+        return Stream.of(new CorrosionServiceInstance(
+                id,
+                getServiceId(),
+                nodeId,
+                getHost(),
+                getPort(),
+                isSecure(),
+                scheme,
+                all,
+                tags,
+                status,
+                standing,
+                share));
     }
 
     private URI createUri() {
@@ -127,7 +169,8 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
                         && scheme.equals(that.scheme)
                         && tags.equals(that.tags)
                         && status.equals(that.status)
-                        && standing == that.standing);
+                        && standing == that.standing
+                        && Objects.equals(share, that.share));
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.corrosion.discovery.InstanceIndex.InstanceEntry;
 import dev.corrosion.discovery.InstanceIndex.ServiceEntry;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.CatalogRow;
+import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.discovery.catalog.SnapshotMap;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,7 +62,8 @@ final class InstanceIndexUpdater {
     }
 
     private Parsed parse(CatalogRow row, @Nullable Parsed before) {
-        CorrosionServiceInstance instance = ServiceRow.parse(row.row(), row.standing(), warnings);
+        CorrosionServiceInstance instance =
+                ServiceRow.parse(row.row(), row.standing(), Shares.Share.of(row.row()), warnings);
         InstanceEntry entry = instance == null ? null : new InstanceEntry(instance, row.callable());
         return new Parsed(row, before != null && Objects.equals(entry, before.entry()) ? before.entry() : entry);
     }

@@ -6,6 +6,7 @@ import dev.corrosion.Row;
 import dev.corrosion.discovery.catalog.CatalogRow;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.InstanceKey;
+import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.spring.StandardJsonParser;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,10 +28,12 @@ final class ServiceRow {
     /**
      * Parses a row. Any node may write to the table, so invalid values are expected.
      *
+     * @param share what a traffic rule says about it
      * @param warnings logs invalid values
      * @return the instance, or null if the row does not describe one
      */
-    static @Nullable CorrosionServiceInstance parse(Row row, Standing standing, InvalidRowLogger warnings) {
+    static @Nullable CorrosionServiceInstance parse(
+            Row row, Standing standing, Shares.@Nullable Share share, InvalidRowLogger warnings) {
         String id = text(row, "instance_id");
         String host = text(row, "host");
         long port = row.get("port") instanceof Long number ? number : -1;
@@ -40,6 +43,10 @@ final class ServiceRow {
         }
         List<String> tags = tags(id, row, warnings);
         String service = ServiceName.hostOrOriginal(text(row, "service"));
+        Map<String, String> metadata = metadata(id, row, tags, standing, warnings);
+        if (share != null) {
+            metadata.put(Shares.METADATA, share.sentence());
+        }
         try {
             return new CorrosionServiceInstance(
                     InstanceKey.instanceId(id),
@@ -49,10 +56,11 @@ final class ServiceRow {
                     (int) port,
                     row.getBoolean("secure"),
                     scheme(id, row, warnings),
-                    metadata(id, row, tags, standing, warnings),
+                    metadata,
                     tags,
                     text(row, "status"),
-                    standing);
+                    standing,
+                    share);
         } catch (IllegalArgumentException e) {
             warnings.logInvalidRow(id, String.valueOf(e.getMessage()), row);
             return null;

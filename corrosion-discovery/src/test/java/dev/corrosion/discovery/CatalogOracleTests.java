@@ -1,12 +1,14 @@
 package dev.corrosion.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.build.Tier;
 import dev.corrosion.spring.LiveStreams;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -101,7 +103,32 @@ class CatalogOracleTests {
                     .as(description)
                     .extracting(instance -> text((CorrosionServiceInstance) instance))
                     .isEqualTo(expected);
+            assertShares(cluster, discovery, namespace, service, description);
         }
+    }
+
+    /** The view has other numbers than the client, but in the same proportion. */
+    private static void assertShares(
+            FakeCluster cluster, CorrosionDiscovery discovery, String namespace, String service, String description) {
+        List<Row> expected = cluster.query(Statement.of(
+                "SELECT weight / total(weight) OVER () AS part FROM healthy_instances WHERE namespace = ? AND service = ? ORDER BY instance_id",
+                namespace,
+                service));
+        double[] weights = discovery.instances(service).stream()
+                .mapToDouble(
+                        instance -> Double.parseDouble(instance.getMetadata().get("weight")))
+                .toArray();
+        for (int i = 0; i < weights.length; i++) {
+            assertThat(weights[i] / Arrays.stream(weights).sum())
+                    .as(description)
+                    .isCloseTo(expected.get(i).getDouble("part"), within(0.005));
+        }
+        assertThat(discovery.explain(service).stream()
+                        .filter(one -> one.reason() == null)
+                        .map(ExplainedInstance::instance)
+                        .toList())
+                .as(description)
+                .isEqualTo(discovery.instances(service));
     }
 
     /** Rows with an invalid address are in the view but are not instances. */

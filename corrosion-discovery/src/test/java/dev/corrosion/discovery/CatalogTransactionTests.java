@@ -57,7 +57,7 @@ class CatalogTransactionTests {
             assertThat(node.status().tables())
                     .filteredOn(
                             table -> WriteSubmitter.of(node).hasPriority(List.of(Statement.of("DELETE FROM " + table))))
-                    .containsExactlyInAnyOrder("machines", "services", "checks");
+                    .containsExactlyInAnyOrder("machines", "services", "checks", "traffic_rules");
         }
     }
 

@@ -63,7 +63,7 @@ public final class RandomCatalogHistory {
     }
 
     private String change() {
-        return switch (random.nextInt(11)) {
+        return switch (random.nextInt(14)) {
             case 0, 1 -> changeMember();
             case 2 -> takeNodesDown();
             case 3 -> changeCheck();
@@ -86,6 +86,7 @@ public final class RandomCatalogHistory {
                         instanceId());
             case 8 -> changeMachine();
             case 9 -> changeCheck();
+            case 10, 11, 12 -> changeRule();
             default -> register();
         };
     }
@@ -132,6 +133,19 @@ public final class RandomCatalogHistory {
                         name,
                         anyOf("PASSING", "PASSING", "passing", "WARNING", "Warning", "CRITICAL", "critical", ""),
                         anyOf("", "refused", "\"Zürich\"\n", new byte[] {65}));
+    }
+
+    /** Writes what a traffic rule leaves in the table of checks. */
+    private String changeRule() {
+        int share = anyOf(0, 1, 500, 500, 3333, 7000, 10_000);
+        String definition = share > 0 && occasionally() ? "{" : "{\"share\":" + share + "}";
+        return write(
+                "INSERT INTO checks (instance_id, check_id, status, output, definition) VALUES (?, '_traffic_rule', ?, ?, ?)"
+                        + " ON CONFLICT DO UPDATE SET status = excluded.status, output = excluded.output, definition = excluded.definition",
+                instanceId(),
+                share == 0 ? "CRITICAL" : "PASSING",
+                "Rule " + share,
+                definition);
     }
 
     private String register() {

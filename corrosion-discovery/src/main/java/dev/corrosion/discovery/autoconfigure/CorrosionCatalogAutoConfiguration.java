@@ -5,6 +5,7 @@ import dev.corrosion.DurationRange;
 import dev.corrosion.discovery.AbsentNodeReaper;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.catalog.SteadyClock;
+import dev.corrosion.discovery.registration.TrafficRuleWriter;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
@@ -15,6 +16,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 
 /** Auto-configuration of the tables of the service catalogue, and of their maintenance. */
 @AutoConfiguration(after = CorrosionAutoConfiguration.class)
@@ -40,5 +42,12 @@ public final class CorrosionCatalogAutoConfiguration {
         });
         return new AbsentNodeReaper(
                 Databases.global(corrosion, databases), properties.reapAfter(), SteadyClock.start());
+    }
+
+    @Bean(destroyMethod = "close")
+    @Lazy(false)
+    @ConditionalOnLocalNode
+    TrafficRuleWriter corrosionTrafficRuleWriter(Corrosion corrosion, ObjectProvider<CorrosionDatabases> databases) {
+        return new TrafficRuleWriter(Databases.global(corrosion, databases));
     }
 }

@@ -33,14 +33,13 @@ final class CatalogFeed {
             + " zone, version, weight, tags, metadata, source, status, status_detail";
 
     private static final String OF_NAMESPACE = select(COLUMNS)
-            + ", count(c.check_id) AS critical"
-            + " FROM services s LEFT JOIN checks c ON c.instance_id = s.instance_id AND " + CatalogTables.CRITICAL
+            + " FROM services s LEFT JOIN checks c ON c.instance_id = s.instance_id"
+            + " AND (" + CatalogTables.CRITICAL + " OR " + Columns.IS_RULE + ")"
             + " WHERE s.namespace = ? GROUP BY s.instance_id";
 
     /** Without this order of the checks, the whole query would run after each change. */
     private static final String COMPLETE = select(COLUMNS + ", namespace, registered_at, updated_at")
-            + ", count(CASE WHEN " + CatalogTables.CRITICAL + " THEN 1 END) AS critical,"
-            + " json_group_array(" + Columns.CHECK + " ORDER BY " + Columns.CHECK + ")"
+            + ", json_group_array(" + Columns.CHECK + " ORDER BY " + Columns.CHECK + ")"
             + " FILTER (WHERE c.check_id IS NOT NULL) AS checks"
             + " FROM services s LEFT JOIN checks c ON c.instance_id = s.instance_id GROUP BY s.instance_id";
 
@@ -62,8 +61,9 @@ final class CatalogFeed {
     /** Each group is one instance. With columns outside of an aggregate, the whole query would run after each change. */
     private static String select(String columns) {
         return Arrays.stream(columns.split(", "))
-                .map(column -> "max(s." + column + ") AS " + column)
-                .collect(Collectors.joining(", ", "SELECT s.instance_id, ", ""));
+                        .map(column -> "max(s." + column + ") AS " + column)
+                        .collect(Collectors.joining(", ", "SELECT s.instance_id, ", ", "))
+                + Columns.RULE;
     }
 
     boolean hasAllNamespaces() {

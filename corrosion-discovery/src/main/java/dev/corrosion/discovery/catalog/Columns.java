@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.catalog;
 
 import dev.corrosion.Row;
+import dev.corrosion.client.traffic.TrafficRule;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.spring.StandardJsonParser;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,14 @@ public final class Columns {
     public static final String CHECK = "json_array(CAST(c.check_id AS TEXT), CAST(c.kind AS TEXT), iif("
             + CatalogTables.CRITICAL
             + ", 'critical', lower(c.status)), CAST(c.output AS TEXT), CAST(c.definition AS TEXT))";
+
+    /** SQL condition for the row of {@code checks c} by which a traffic rule acts. */
+    public static final String IS_RULE = "c.check_id = '" + TrafficRule.CHECK + "'";
+
+    /** The columns that {@link Shares} reads, as aggregates of the {@code checks c} of an instance. */
+    public static final String RULE = ("count(CASE WHEN " + CatalogTables.CRITICAL + " THEN 1 END) AS critical, sum("
+                    + CatalogTables.SHARE + ") # AS share, max(c.output) # AS rule, max(c.definition) # AS rule_group")
+            .replace("#", "FILTER (WHERE " + IS_RULE + ")");
 
     private Columns() {}
 

@@ -5,6 +5,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Columns;
+import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.CatalogEntities.Node;
 import java.util.HashMap;
@@ -21,10 +22,13 @@ public final class CatalogReader implements CatalogSource {
             ORDER BY node_name, node_id""";
 
     /** Includes the checks, so that they are those from which the standing follows. */
-    private static final String INSTANCES = "SELECT *, (SELECT json_group_array(" + Columns.CHECK + """
+    private static final String INSTANCES =
+            "SELECT s.*, " + Columns.RULE + ", (SELECT json_group_array(" + Columns.CHECK + """
                 ) FROM checks c WHERE c.instance_id = s.instance_id) AS checks,
-                instance_id IN (SELECT instance_id FROM healthy_instances WHERE namespace = :namespace %s) AS chosen
-            FROM service_instances s WHERE namespace = :namespace %s ORDER BY instance_id""";
+                callable AND (service COLLATE BINARY, standing) IN
+                    (SELECT service, standing FROM healthy_instances WHERE namespace = :namespace %s) AS best
+            FROM service_instances s LEFT JOIN checks c ON c.instance_id = s.instance_id
+            WHERE namespace = :namespace %s GROUP BY s.instance_id ORDER BY s.instance_id""";
 
     /** Ignores case, like the views. */
     private static final String SERVICE_CONDITION = "AND service = :service COLLATE NOCASE";
@@ -64,13 +68,15 @@ public final class CatalogReader implements CatalogSource {
             nodes.put(node.id(), node);
             standings.put(node.id(), standing(row));
         }
+        Map<String, Shares.Weight> weights = Shares.byKey(rows.stream().filter(row -> row.getBoolean("best")));
         return rows.stream()
                 .map(row -> EntityMapper.instance(
                         row,
                         nodes.computeIfAbsent(Columns.text(row, "node_id"), EntityMapper::unknownNode),
                         standings.getOrDefault(Columns.text(row, "node_id"), Standing.OUT),
                         standing(row),
-                        row.getBoolean("chosen")))
+                        row.getBoolean("best"),
+                        weights.get(Columns.text(row, "instance_id"))))
                 .toList();
     }
 

@@ -5,6 +5,7 @@ import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.CatalogRow;
 import dev.corrosion.discovery.catalog.Columns;
+import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.CatalogEntities.Node;
 import java.util.AbstractList;
@@ -20,6 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of a complete catalogue as the entries of Consul's API and of Prometheus' targets,
@@ -28,8 +30,8 @@ import java.util.function.Predicate;
  */
 public final class CatalogView implements CatalogSource {
 
-    /** @param chosen whether it is in {@code healthy_instances} */
-    private record Choice(CatalogRow row, boolean chosen) {}
+    /** @param best whether it is callable and has the best standing */
+    private record Choice(CatalogRow row, boolean best, Shares.@Nullable Weight weight) {}
 
     private final Catalog catalog;
     private final Map<String, Node> nodes = new HashMap<>();
@@ -87,9 +89,12 @@ public final class CatalogView implements CatalogSource {
                 best.merge(row.service(), row.standing(), (one, other) -> one.compareTo(other) < 0 ? one : other);
             }
         }
+        Predicate<CatalogRow> isBest = row -> row.callable() && row.standing() == best.get(row.service());
+        Map<String, Shares.Weight> weights =
+                Shares.byKey(service.instances().stream().filter(isBest).map(CatalogRow::row));
         for (CatalogRow row : service.instances()) {
             if (condition.test(row)) {
-                result.add(new Choice(row, row.callable() && row.standing() == best.get(row.service())));
+                result.add(new Choice(row, isBest.test(row), weights.get(row.id())));
             }
         }
     }
@@ -101,7 +106,12 @@ public final class CatalogView implements CatalogSource {
                 Choice choice = choices.get(index);
                 CatalogRow row = choice.row();
                 return EntityMapper.instance(
-                        row.row(), node(row.nodeId()), standing(row.nodeId()), row.standing(), choice.chosen());
+                        row.row(),
+                        node(row.nodeId()),
+                        standing(row.nodeId()),
+                        row.standing(),
+                        choice.best(),
+                        choice.weight());
             }
 
             @Override

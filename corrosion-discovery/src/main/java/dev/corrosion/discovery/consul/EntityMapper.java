@@ -5,10 +5,12 @@ import static dev.corrosion.discovery.catalog.Columns.putUnlessEmpty;
 import static dev.corrosion.discovery.catalog.Columns.text;
 
 import dev.corrosion.Row;
+import dev.corrosion.client.traffic.TrafficRule;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.Maintenance;
+import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.discovery.consul.CatalogEntities.Check;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.CatalogEntities.Node;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Converts rows to the entries of Consul's API and of Prometheus' targets. */
 final class EntityMapper {
@@ -45,8 +48,15 @@ final class EntityMapper {
         return new Node(id, id, "", "critical", Map.of(), 0);
     }
 
-    /** Converts the columns of {@code services}, and a column {@code checks} with an array of {@link Columns#CHECK}. */
-    static Instance instance(Row row, Node node, Standing ofNode, Standing standing, boolean chosen) {
+    /**
+     * Converts the columns of {@code services}, and a column {@code checks} with an array of {@link Columns#CHECK}.
+     *
+     * @param best whether it is callable, and its service has no instance with a better standing
+     * @param weight what follows from the shares of traffic rules, if its service has any
+     */
+    static Instance instance(
+            Row row, Node node, Standing ofNode, Standing standing, boolean best, Shares.@Nullable Weight weight) {
+        boolean chosen = best && (weight == null || weight.value() > 0);
         List<Check> checks = new ArrayList<>();
         checks.add(Check.standing("Availability of the instance", standing, standing.name()));
         boolean leased = CatalogTables.EUREKA.equals(row.get("source"));
@@ -74,7 +84,19 @@ final class EntityMapper {
         StandardJsonParser.INSTANCE.parseList(text(row, "checks")).stream()
                 .map(check -> check((List<?>) check))
                 .sorted(Comparator.comparing(Check::id))
+                .filter(check -> !check.id().equals(TrafficRule.CHECK))
                 .forEach(checks::add);
+        // All clients of Consul respect maintenance, while some are content with one passing check.
+        Shares.Share share = Shares.Share.of(row);
+        String drained = share != null && share.points() == 0
+                ? share.sentence()
+                : best && !chosen ? "Traffic rules give all calls to other instances" : null;
+        if (drained != null
+                && checks.stream().noneMatch(check -> check.id().equals(CatalogEntities.SERVICE_MAINTENANCE + id))) {
+            checks.add(Check.maintenance(id, drained));
+        }
+        Map<String, String> metadata = Columns.metadata(row);
+        metadata.putAll(weight == null ? Map.of() : weight.metadata());
         return new Instance(
                 node,
                 id,
@@ -83,8 +105,8 @@ final class EntityMapper {
                 Columns.tags(text(row, "tags")),
                 text(row, "host"),
                 number(row, "port"),
-                Columns.metadata(row),
-                Math.max(1, number(row, "weight")),
+                metadata,
+                Math.max(1, weight == null ? number(row, "weight") : weight.value()),
                 chosen,
                 List.copyOf(checks),
                 number(row, "registered_at"),

@@ -19,8 +19,8 @@ final class Entry {
     /** The status for callers, in which checks and the state of its node count too. */
     final Status status;
 
-    /** Whether it is listed with a weight even if it has none, since others of its service have one. */
-    final boolean weighted;
+    /** What is added to its metadata: the weight that it needs, and the traffic rule that acts on it. */
+    final Map<String, String> added;
 
     final Action action;
 
@@ -30,10 +30,10 @@ final class Entry {
     private volatile byte @Nullable [] json;
     private volatile byte @Nullable [] xml;
 
-    Entry(Registration registration, Status status, boolean weighted, Action action, long changed) {
+    Entry(Registration registration, Status status, Map<String, String> added, Action action, long changed) {
         this.registration = registration;
         this.status = status;
-        this.weighted = weighted;
+        this.added = added;
         this.action = action;
         this.changed = changed;
     }
@@ -45,9 +45,7 @@ final class Entry {
     /** Returns the registered instance, with the weight that it needs. */
     Instance instance() {
         Instance instance = registration.instance();
-        return weighted && !instance.metadata().containsKey(Instance.WEIGHT)
-                ? instance.withMetadata(Map.of(Instance.WEIGHT, "1"))
-                : instance;
+        return added.isEmpty() ? instance : instance.withMetadata(added);
     }
 
     byte[] encoded(Format format) {

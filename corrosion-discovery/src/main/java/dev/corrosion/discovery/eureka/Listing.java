@@ -5,6 +5,7 @@ import dev.corrosion.Row;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.CatalogRow;
+import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.discovery.catalog.SnapshotMap;
 import dev.corrosion.discovery.eureka.Entry.Action;
 import dev.corrosion.discovery.eureka.Instance.Name;
@@ -54,7 +55,7 @@ final class Listing {
 
     /** @param status null if it is not listed */
     private record Candidate(
-            Row row, Registration registration, @Nullable Status status, boolean weighted) {}
+            Row row, Registration registration, @Nullable Status status, Map<String, String> added) {}
 
     private final String namespace;
     private final InstantSource clock;
@@ -142,19 +143,34 @@ final class Listing {
                             : InstanceRows.read(row.row()));
         }
         boolean weighted = needWeights(registrations);
+        Map<String, Shares.Weight> weights = Shares.byKey(rows.stream()
+                .filter(row -> row.callable() && row.standing() == best && best != Standing.OUT)
+                .map(CatalogRow::row));
         for (int i = 0; i < rows.size(); i++) {
             CatalogRow row = rows.get(i);
             Registration registration = registrations.get(i);
             Candidate known = before.get(row.id());
             Status status = status(row, registration, best);
+            Shares.Share share = Shares.Share.of(row.row());
+            Shares.Weight weight = share != null && share.points() == 0
+                    ? new Shares.Weight(0, share.sentence())
+                    : weights.get(row.id());
+            Map<String, String> added =
+                    weighted && !registration.instance().metadata().containsKey(Instance.WEIGHT)
+                            ? Map.of(Instance.WEIGHT, "1")
+                            : Map.of();
+            if (weight != null && status != null) {
+                added = weight.metadata();
+                status = weight.value() == 0 ? Status.OUT_OF_SERVICE : status;
+            }
             if (known != null
                     && known.row().equals(row.row())
                     && known.status() == status
-                    && known.weighted() == weighted) {
+                    && known.added().equals(added)) {
                 now.put(row.id(), known);
                 before.remove(row.id());
             } else {
-                Candidate candidate = new Candidate(row.row(), registration, status, weighted);
+                Candidate candidate = new Candidate(row.row(), registration, status, added);
                 now.put(row.id(), candidate);
                 byName.computeIfAbsent(registration.name(), name -> new ArrayList<>(1))
                         .add(candidate);
@@ -204,16 +220,16 @@ final class Listing {
         if (chosen != null && status != null) {
             if (before != null
                     && before.status == status
-                    && before.weighted == chosen.weighted()
+                    && before.added.equals(chosen.added())
                     && before.registration.equals(chosen.registration())) {
                 return false;
             }
             // JavaScript's client ignores the addition of an instance that it knows.
             Action action = before == null && !changes.containsKey(name) ? Action.ADDED : Action.MODIFIED;
-            now = new Entry(chosen.registration(), status, chosen.weighted(), action, clock.millis());
+            now = new Entry(chosen.registration(), status, chosen.added(), action, clock.millis());
             entries.put(name, now);
         } else if (before != null) {
-            now = new Entry(before.registration, before.status, before.weighted, Action.DELETED, clock.millis());
+            now = new Entry(before.registration, before.status, before.added, Action.DELETED, clock.millis());
             entries.remove(name);
         } else {
             return false;

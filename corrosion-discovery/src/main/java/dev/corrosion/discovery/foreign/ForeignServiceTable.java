@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
+import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.foreign.ServiceColumns.Values;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -86,7 +87,9 @@ final class ForeignServiceTable {
     }
 
     private List<Row> rows(String table, String id) {
-        return corrosion.query(Statement.of("SELECT * FROM " + table + " WHERE instance_id = ?", instanceId(id)));
+        String own = table.equals("checks") ? " AND NOT " + Columns.IS_RULE : "";
+        return corrosion.query(
+                Statement.of("SELECT * FROM " + table + " c WHERE instance_id = ?" + own, instanceId(id)));
     }
 
     /**

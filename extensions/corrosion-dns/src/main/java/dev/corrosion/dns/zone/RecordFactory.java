@@ -44,8 +44,12 @@ record RecordFactory(RecordEncoder encoder, String domain, HostLookup lookup) {
                     .forEach(tag -> byTag.computeIfAbsent(tag, unknown -> new ArrayList<>())
                             .add(instance));
         }
-        Function<List<CorrosionServiceInstance>, RecordSet> records = some ->
-                records(CatalogService.best(some).stream().map(endpoints::get).toList());
+        Function<List<CorrosionServiceInstance>, RecordSet> records = some -> records(CatalogService.best(some).stream()
+                // One with the weight of a traffic rule is a copy.
+                .map(one -> endpoints.containsKey(one)
+                        ? endpoints.get(one)
+                        : endpoint(one, hosts.computeIfAbsent(one.getHost(), this::host)))
+                .toList());
         return new ServiceRecords(
                 records.apply(candidates),
                 byTag.entrySet().stream()
