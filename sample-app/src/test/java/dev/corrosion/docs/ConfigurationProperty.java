@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 record ConfigurationProperty(String name, String defaultValue, String description) {
 
-    private static final String METADATA = "META-INF/spring-configuration-metadata.json";
+    static final String METADATA = "META-INF/spring-configuration-metadata.json";
 
     /** Begins the last sentence of a description where the default depends on something else. */
     private static final String DEFAULT = " Default: ";
