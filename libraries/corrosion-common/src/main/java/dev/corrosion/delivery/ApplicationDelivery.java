@@ -167,7 +167,7 @@ public final class ApplicationDelivery {
             claim(names, known);
             return;
         }
-        List<Row> others = names.isHolder() ? List.of() : live(known);
+        List<Row> others = names.ownsPlainName() ? List.of() : live(known);
         if (others == null) {
             return;
         }
@@ -186,7 +186,10 @@ public final class ApplicationDelivery {
         }
     }
 
-    /** Nodes are called like their application by default. Nothing else tells another application from an update of the query. */
+    /**
+     * Claims the plain name, or leaves it to nameless instances that belong to another application. The only evidence
+     * of that is the name of their nodes, which by default is that of their application.
+     */
     private void claim(Names names, List<Member> known) {
         List<Row> others = names.isDoubtful() ? live(known) : List.of();
         if (others == null) {
@@ -231,9 +234,10 @@ public final class ApplicationDelivery {
         return live;
     }
 
+    /** Starts the listener under the wanted name, once the notes or marks that this needs are written. */
     private void enter(Names names, String wanted, List<Row> others, boolean hasMembers) {
         Runnable start = () -> {
-            if (!names.isHolder()) {
+            if (!names.ownsPlainName()) {
                 log.named(names, wanted);
             } else if (names.isDoubtful()) {
                 log.takesOver();
@@ -247,7 +251,7 @@ public final class ApplicationDelivery {
                     .noneMatch(other -> String.valueOf(other.get("run")).endsWith(tag))) {
                 write(names.inheritance(isMoving), start);
             }
-        } else if (hasMembers && names.isHolder() && !names.has(Note.USES) && !hasSettled) {
+        } else if (hasMembers && names.ownsPlainName() && !names.has(Note.USES) && !hasSettled) {
             hasSettled = true; // the claim of an application that was started at the same time may be on its way
             pause(Duration.ofNanos(Instances.SETTLING_NANOS));
         } else {

@@ -3,13 +3,19 @@ package dev.corrosion.delivery;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A row has entered the result, and this instance knows of no call for that. The call is owed even if the row leaves. */
+/**
+ * Remembers that a row has entered the result and, as far as this instance knows, has had no call for that. It keeps
+ * the values, so that the INSERT can be delivered even if the row leaves again.
+ */
 final class Arrival {
 
     /** State in which it entered. */
     final long first;
 
-    /** How it had left before, if the deletion may still have to be delivered. */
+    /**
+     * The deletion by which the row had left the result before, which may still have to be delivered; null if there is
+     * none.
+     */
     final @Nullable ChangedRow before;
 
     /** Latest row that was in the result, and its state. */
@@ -20,7 +26,7 @@ final class Arrival {
     /** Whether the row has belonged to this instance ever since, so that no other one has handled it. */
     boolean isOwn;
 
-    /** Whether it may be old news that reaches this node only now, ahead of the receipt. */
+    /** Whether it may be an old change that was handled across a partition, and whose receipt is still on its way. */
     boolean isLate;
 
     /** Whether it waits to be stored. */

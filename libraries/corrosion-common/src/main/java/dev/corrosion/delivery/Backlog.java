@@ -14,28 +14,50 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the rows of a result with their marks, which hold the state that was handled last. A row without an equal mark is
- * open, and so is a mark without a row. So is a row with an {@link Arrival} or a {@link Request}, also after it has left the
- * result.
+ * Knows which rows of a listener need a call, and hands out those of this instance one by one. The package describes
+ * the terms.
+ *
+ * <p>It follows the result and the marks, and keeps a {@link BacklogRow} for each key. Their comparison gives the call:
+ *
+ * <ul>
+ *   <li>A row without a mark needs an INSERT.
+ *   <li>A row whose state differs from its mark needs an UPDATE.
+ *   <li>A mark without a row needs a DELETE.
+ * </ul>
+ *
+ * <p>Three things complicate this:
+ *
+ * <ul>
+ *   <li>A row can enter and leave before its call, or an operator can ask for a retry. The comparison shows neither, so
+ *       a row with an {@link Arrival} or a {@link Request} is open too.
+ *   <li>A change and its mark replicate separately, so the mark can be here first. The row then looks open although it
+ *       is not, and gets a grace period in which the change can arrive.
+ *   <li>A release can change the query. Marks of the other query cannot be compared with the present states, so their
+ *       rows wait until that query has been executed once more ({@link #compared(DeliveryEvent.Compared)}).
+ * </ul>
+ *
+ * <p>Every instance tracks all open rows, so that it can take over at any time. It queues only those that it owns.
  */
 final class Backlog {
 
     /**
-     * Time after which a mark that does not match its row means that the row must be handled. Usually the other one of both
-     * is still on its way to this node.
+     * Grace period of a row whose mark does not match it. Usually the change that was marked is still on its way to
+     * this node, and a call would deliver old values.
      */
-    static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
+    static final long GRACE_NANOS = Duration.ofSeconds(10).toNanos();
 
     static final long NEVER = Long.MAX_VALUE;
 
-    /** Time in which a row arrives that another instance has seen and stored. */
+    /**
+     * Grace period of a row that another instance has stored as a request, and that this node has not received yet.
+     */
     private static final long LAG_NANOS = Duration.ofSeconds(2).toNanos();
 
     /**
-     * Circumstances in which changes are seen.
+     * How to treat the changes of one event.
      *
-     * @param keeps whether a row that leaves before its call is kept
-     * @param isLate whether a change may be one that was handled while this node was away
+     * @param keeps whether a row that leaves the result before its call must be remembered
+     * @param isLate whether a change may be an old one, which was handled while this node was cut off
      */
     record Sight(long now, boolean keeps, Predicate<ChangedRow> isLate) {}
 
@@ -44,7 +66,12 @@ final class Backlog {
     private final int query;
     private final Map<String, BacklogRow> entries = new HashMap<>();
     private final Set<BacklogRow> open = new LinkedHashSet<>();
+
+    /**
+     * Open rows of this instance that may be begun now. Those in {@link #delayed} wait for a retry or a grace period.
+     */
     private final ArrayDeque<BacklogRow> ready = new ArrayDeque<>();
+
     private final PriorityQueue<Delayed> delayed =
             new PriorityQueue<>(Comparator.comparingLong(Delayed::until).thenComparingLong(Delayed::order));
     private final Comparisons comparisons = new Comparisons();
@@ -54,10 +81,10 @@ final class Backlog {
 
     private Assignment assignment = Assignment.NOTHING;
 
-    /** Marks in the database of rows for which this instance has another one to write. */
+    /** Marks that were read while this instance had an unsaved one for the same row. {@link #saved} applies them. */
     private final Map<String, Long> late = new HashMap<>();
 
-    /** Rows that are begun when the database has what this instance knows of them. */
+    /** Rows whose next call depends on a write of this instance that has not been committed yet. */
     private final Set<BacklogRow> parked = new LinkedHashSet<>();
 
     private final Departures departures;
@@ -82,7 +109,11 @@ final class Backlog {
         return open.size();
     }
 
-    /** @param all whether these are all rows of the result */
+    /**
+     * Takes over changes of the result.
+     *
+     * @param all whether these are all its rows, so that any other known row has left it
+     */
     void rows(boolean all, Map<String, ChangedRow> rows, Sight sight) {
         if (all) {
             for (BacklogRow entry : List.copyOf(entries.values())) {
@@ -104,8 +135,8 @@ final class Backlog {
             if (entry.state == entry.mark) {
                 entry.handled = entry.row;
             }
-            if (entry.isPatient) {
-                entry.isPatient = false;
+            if (entry.isInGracePeriod) {
+                entry.isInGracePeriod = false;
                 entry.notBefore = 0;
             }
             if (entry.state == RowState.NONE) {
@@ -122,6 +153,9 @@ final class Backlog {
         update(entry);
     }
 
+    /**
+     * Notes that a row has entered the result, unless its mark shows that another instance has handled this already.
+     */
     private void entered(BacklogRow entry, ChangedRow row, long state, Sight sight) {
         Arrival arrival = new Arrival(row, state, entry.row);
         arrival.isLate = sight.isLate().test(row);
@@ -133,7 +167,10 @@ final class Backlog {
         }
     }
 
-    /** Returns whether the mark is that of a call for an arrival, and not that of an earlier time in the result. */
+    /**
+     * Returns whether the mark shows that this arrival was handled. If the row has been in the result before, the mark
+     * may be left from that time, and then shows nothing.
+     */
     private boolean isSettled(BacklogRow entry, Arrival arrival) {
         return entry.isMarked()
                 && (arrival.before == null
@@ -141,6 +178,9 @@ final class Backlog {
                         || (!arrival.isOwn && arrival.states().contains(entry.mark)));
     }
 
+    /**
+     * Schedules the storing of a row that has left the result before its call, or drops it if such rows are not kept.
+     */
     private void left(BacklogRow entry, Arrival arrival, Sight sight) {
         if (!sight.keeps() && !arrival.isQueued) {
             entry.arrival = null;
@@ -148,14 +188,15 @@ final class Backlog {
         }
         departures.add(entry, assignment.isMine(entry.key), sight.now());
         if (arrival.isLate) {
-            bePatient(entry, sight.now() + PATIENCE_NANOS);
+            allowGracePeriod(entry, sight.now() + GRACE_NANOS);
         }
     }
 
-    private static void bePatient(BacklogRow entry, long until) {
+    /** Delays the call of a row until that time, or until the row changes. */
+    private static void allowGracePeriod(BacklogRow entry, long until) {
         if (until > entry.notBefore) {
             entry.notBefore = until;
-            entry.isPatient = true;
+            entry.isInGracePeriod = true;
         }
     }
 
@@ -174,7 +215,7 @@ final class Backlog {
                 entry.notBefore = 0;
                 entry.failures = 0;
             } else if (request != null && !all && entry.row == null) {
-                bePatient(entry, now + LAG_NANOS);
+                allowGracePeriod(entry, now + LAG_NANOS);
             }
             request(entry, request);
         });
@@ -189,7 +230,7 @@ final class Backlog {
         return departures;
     }
 
-    /** Lets the rows be stored that wait in the result. */
+    /** Also stores the open rows that are still in the result. The last instance does so when it stops. */
     void storeAll(long now) {
         if (!departures.storesAll) {
             departures.storesAll = true;
@@ -218,14 +259,14 @@ final class Backlog {
                 BacklogRow entry = entry(key);
                 entry.isStale = false;
                 // Of the marks that are read at the start, only those without a row may be ahead of the rows.
-                mark(entry, state, all && entry.state != RowState.NONE ? 0 : now + PATIENCE_NANOS);
+                mark(entry, state, all && entry.state != RowState.NONE ? 0 : now + GRACE_NANOS);
             }
         });
     }
 
     /**
-     * Takes over what the database said of rows whose marks were not saved yet: another instance may have written later, and
-     * then its mark is the one that holds.
+     * Called after a commit of this instance. Applies the marks that were read meanwhile, since another instance may
+     * have written later, and releases the rows that waited for the commit.
      */
     void saved(Predicate<String> unsaved, long now) {
         Map<String, Long> marks = new LinkedHashMap<>(late);
@@ -246,7 +287,7 @@ final class Backlog {
                 entry.isChanged |= wasOpen;
                 comparisons.want(RowState.query(mark), entry.key);
             }
-            bePatient(entry, notBefore);
+            allowGracePeriod(entry, notBefore);
         }
         if (entry.arrival != null && isSettled(entry, entry.arrival)) {
             entry.arrival = null;
@@ -280,6 +321,7 @@ final class Backlog {
         return entry.state != entry.mark && !isLeftOut && !isOfOtherQuery(entry.mark);
     }
 
+    /** Puts a row into the sets and queues that fit it after any change, and forgets it when nothing is left of it. */
     private void update(BacklogRow entry) {
         departures.count(entry);
         if (isOpen(entry)) {
@@ -311,7 +353,7 @@ final class Backlog {
         }
     }
 
-    /** Returns the numbers of other queries for which there are new marks. */
+    /** Returns the numbers of other queries that must be executed, because marks for them have been read. */
     Set<Integer> takeOtherQueries() {
         return comparisons.begin();
     }
@@ -322,8 +364,9 @@ final class Backlog {
     }
 
     /**
-     * Decides which rows with marks for another query have been handled. Without its result, all have that did not change
-     * since this instance knows them.
+     * Translates the marks of another query, which has just been executed. A row counts as handled if that query still
+     * gives it the marked state. If the query could not be executed, a row counts as handled unless this instance has
+     * seen it change.
      */
     void compared(DeliveryEvent.Compared compared) {
         Map<String, Long> states = compared.states();
@@ -349,7 +392,12 @@ final class Backlog {
         findStale();
     }
 
-    /** @param present present state of the row according to the other query; null for none */
+    /**
+     * Gives one row the mark that it would have under the present query.
+     *
+     * @param isExecuted whether the other query could be executed
+     * @param present state of the row in the result of the other query; null if it is not in that result
+     */
     private void compared(BacklogRow entry, boolean isExecuted, @Nullable Long present) {
         boolean isHandled = !isExecuted || (present != null && present == entry.mark);
         if (entry.isChanged) {
@@ -372,8 +420,8 @@ final class Backlog {
     }
 
     /**
-     * Returns marks for the present query that replace those for another one. Without them, a change that only the present
-     * query shows would be lost if all instances stopped before they had handled it.
+     * Returns translated marks to write in place of those of another query. Without them, a change that only the
+     * present query shows would be lost if all instances stopped before they had handled it.
      */
     Map<String, Long> takeStale(int max) {
         Map<String, Long> marks = new LinkedHashMap<>();
@@ -425,7 +473,7 @@ final class Backlog {
             entry.delayedUntil = 0;
             if (entry.notBefore <= now) {
                 entry.notBefore = 0;
-                entry.isPatient = false;
+                entry.isInGracePeriod = false;
                 enqueue(entry);
             }
         }
@@ -455,7 +503,7 @@ final class Backlog {
         return entry;
     }
 
-    /** Ends work without a call, since the database has shown that its cause is settled. */
+    /** Ends work without a call, because the database has shown that it was handled or that its request is gone. */
     @SuppressWarnings("ReferenceEquality") // an equal request may have been made since
     void needless(Work work) {
         BacklogRow entry = end(work);
@@ -505,7 +553,7 @@ final class Backlog {
         BacklogRow entry = end(work);
         entry.failures++;
         entry.notBefore = notBefore;
-        entry.isPatient = false;
+        entry.isInGracePeriod = false;
         update(entry);
     }
 }

@@ -9,7 +9,11 @@ import org.jspecify.annotations.Nullable;
 final class BacklogRow {
 
     final String key;
+
+    /** Present state of the row; {@link RowState#NONE} while it is not in the result. */
     long state = RowState.NONE;
+
+    /** State that was handled last, by any instance; {@link RowState#NONE} without a mark. */
     long mark = RowState.NONE;
 
     /** Latest row, even if it is deleted; null if this instance has never seen it. */
@@ -29,9 +33,13 @@ final class BacklogRow {
     /** Time before which it is not begun; 0 for none. */
     long notBefore;
 
-    /** Whether {@link #notBefore} only gives a row time to arrive. */
-    boolean isPatient;
+    /**
+     * Whether {@link #notBefore} is the end of a grace period, which a change of the row ends, and not the time of a
+     * retry.
+     */
+    boolean isInGracePeriod;
 
+    /** Whether it is in the queue of rows that may be begun now. */
     boolean isReady;
 
     /** Time for which it is in the queue of delayed rows. */
@@ -57,12 +65,15 @@ final class BacklogRow {
         return mark != RowState.NONE && mark != RowState.LEFT_OUT && mark != RowState.OBSOLETE;
     }
 
-    /** Returns whether a call is owed that state and mark need not show. */
+    /** Returns whether it needs a call even if its state equals its mark. */
     boolean isOwed() {
         return arrival != null || request != null;
     }
 
-    /** Returns the next call. */
+    /**
+     * Returns the next call. The deletion of an earlier time in the result comes first, then a request, then an
+     * arrival, and last the difference between state and mark.
+     */
     Work next(int query) {
         Arrival owed = arrival;
         if (owed != null && owed.before != null && isMarked()) {

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Rows with marks that were made for other queries, until these queries have been executed. Marks that arrive meanwhile wait
- * for the next execution, since its result may be older than they are.
+ * Tracks the rows whose marks were made for another query, while that query is executed to translate them. Marks that
+ * arrive meanwhile wait for the next execution, since the running one may be older than they are.
  */
 final class Comparisons {
 

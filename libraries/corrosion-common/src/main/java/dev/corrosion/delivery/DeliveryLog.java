@@ -217,8 +217,8 @@ final class DeliveryLog {
                     "Listener {} shares its work with application {} while instances run it that do not tell their application:"
                             + " update Corrosion on them, and set spring.application.name",
                     listener,
-                    names.holder());
-        } else if (names.holder().isEmpty()) {
+                    names.ownerOfPlainName());
+        } else if (names.ownerOfPlainName().isEmpty()) {
             log.warn(
                     "Listener {} is called {} in the cluster, since nodes of another name have run it with another query and an"
                             + " earlier version of Corrosion. If that was this application, set group to the name of those nodes",
@@ -230,8 +230,8 @@ final class DeliveryLog {
                             + " it, set group = \"{}\"",
                     listener,
                     stored,
-                    names.holder(),
-                    names.holder());
+                    names.ownerOfPlainName(),
+                    names.ownerOfPlainName());
         }
     }
 

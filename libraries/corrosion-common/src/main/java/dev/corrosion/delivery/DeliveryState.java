@@ -33,7 +33,10 @@ final class DeliveryState {
     private boolean cannotWrite;
     private boolean isOverflowing;
     private Assignment assignment = Assignment.NOTHING;
+
+    /** Whether a partition has just ended, and the marks of the other side are still missing. */
     private boolean isBehind;
+
     private boolean isStopping;
     private boolean isStopped;
     private long wakesAt = Backlog.NEVER;

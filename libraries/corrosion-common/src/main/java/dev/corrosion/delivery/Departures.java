@@ -12,8 +12,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Arrivals that the result does not show any more, until they are stored. Most of them are handled before that: the owner of a
- * row waits a moment for its call, and the other instances wait for the owner.
+ * Queue of the rows that have left the result before their call. Their values exist only in memory, so they are stored
+ * as requests to survive a crash. Most are handled before that is due: the owner of a row waits a moment for its call,
+ * and the other instances wait longer, for the owner.
  */
 final class Departures {
 
@@ -49,7 +50,7 @@ final class Departures {
         Arrival arrival = entry.arrival;
         if (arrival != null && !arrival.isQueued && !arrival.isStored) {
             arrival.isQueued = true;
-            long delay = arrival.isLate ? Backlog.PATIENCE_NANOS : isMine ? OWNER_NANOS : WITNESS_NANOS;
+            long delay = arrival.isLate ? Backlog.GRACE_NANOS : isMine ? OWNER_NANOS : WITNESS_NANOS;
             queue.add(new Due(now + delay, order++, entry, arrival));
         }
     }

@@ -28,8 +28,9 @@ record Instance(
         List<Long> versions) {
 
     /**
-     * Bit in {@code query} of instances that keep rows that have left, and write receipts. To instances of earlier versions it is
-     * another query, so the two kinds never serve at the same time: nobody could tell what those have handled.
+     * Bit in {@code query} of instances that store the rows which leave the result, and write receipts. Instances of
+     * earlier versions do neither, so nobody could tell what they have handled. To them the bit makes it another query,
+     * and so the two kinds never handle rows at the same time.
      */
     static final int KEEPS = 1 << 24;
 

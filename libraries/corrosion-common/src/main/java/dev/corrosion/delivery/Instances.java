@@ -237,7 +237,10 @@ final class Instances {
                         .allMatch(other -> other.keeps() || other.leaving() || hasYielded(other, live, now));
     }
 
-    /** It yields when it reads the row of a later instance, even if its answer is late. */
+    /**
+     * Returns whether an instance of an earlier version has stopped handling rows. It stops when it reads the row of an
+     * instance that was started later, even if its answer is late.
+     */
     private boolean hasYielded(Instance earlier, Map<ActorId, Instance> live, long now) {
         return earlier.accepted().contains(own.run())
                 || (publishedAt >= 0 && now >= settledAt())

@@ -7,15 +7,24 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides under which name the tables have the listener of an application. The first application that claims a name has it as it
- * is, and so has the marks of earlier versions, which knew no applications. Each other one has {@code <application>/<name>}.
+ * Chooses the name under which the tables store a listener, so that two applications can each have a listener {@code
+ * mailer}.
  *
- * @param notes those of both names
+ * <p>The application that claims it first gets the <em>plain</em> name, {@code mailer}. Any other gets a
+ * <em>qualified</em> one, such as {@code billing/mailer}. The claims are {@link Note}s, whose order is the same on all
+ * nodes.
+ *
+ * <p>A <em>nameless</em> instance does not tell its application, because it has no application name or runs an earlier
+ * version of Corrosion. It always uses the plain name, and may be the previous release of this application. So an
+ * application shares the plain name while such instances run, and copies its marks to the qualified name when they are
+ * gone.
+ *
  * @param query number of the listener's query under the plain name
+ * @param notes the notes of both names
  */
 record Names(DeliveryOptions options, int query, List<Note> notes) {
 
-    /** Returns the end of {@link Instance#run} that tells the application; empty without one. */
+    /** Returns the suffix of {@link Instance#run} that identifies the application; empty for a nameless instance. */
     static String tag(String group) {
         return group.isEmpty() ? "" : "." + Integer.toUnsignedString(group.hashCode(), Character.MAX_RADIX);
     }
@@ -32,8 +41,8 @@ record Names(DeliveryOptions options, int query, List<Note> notes) {
         return options.group() + "/" + options.name();
     }
 
-    /** Returns the application that has the plain name; empty if this one has left it to an earlier version. */
-    String holder() {
+    /** Returns the application that owns the plain name; empty if this one has left it to nameless instances. */
+    String ownerOfPlainName() {
         return notes.stream()
                 .filter(note -> note.is(plain(), Note.CLAIMS))
                 .min(Note.ORDER)
@@ -41,8 +50,8 @@ record Names(DeliveryOptions options, int query, List<Note> notes) {
                 .orElse(has(Note.YIELDS) ? "" : options.group());
     }
 
-    boolean isHolder() {
-        return options.group().isEmpty() || holder().equals(options.group());
+    boolean ownsPlainName() {
+        return options.group().isEmpty() || ownerOfPlainName().equals(options.group());
     }
 
     /** Returns whether this application has written a note of this kind. */
@@ -51,6 +60,7 @@ record Names(DeliveryOptions options, int query, List<Note> notes) {
                 .anyMatch(note -> note.is(plain(), kind) && note.author().equals(options.group()));
     }
 
+    /** Returns whether any instance has ever run under this name. */
     boolean hasBegun(String name) {
         return notes.stream().anyMatch(note -> note.is(name, Note.QUERY));
     }
@@ -60,7 +70,10 @@ record Names(DeliveryOptions options, int query, List<Note> notes) {
         return notes.stream().anyMatch(note -> note.is(plain(), kind) && note.query() == query);
     }
 
-    /** Returns whether only instances that tell no application have used the plain name, and with other queries. */
+    /**
+     * Returns whether only nameless instances have used the plain name, all with other queries. They may then be either
+     * the previous release of this application or another application.
+     */
     boolean isDoubtful() {
         return options.kind() != DeliveryOptions.Kind.RUNS
                 && hasBegun(plain())
@@ -68,7 +81,10 @@ record Names(DeliveryOptions options, int query, List<Note> notes) {
                 && notes.stream().noneMatch(note -> note.is(plain(), Note.USES));
     }
 
-    /** Returns a statement that keeps their marks for the case that they are another application's. */
+    /**
+     * Returns a statement that copies the marks of the plain name before this application overwrites them. If they were
+     * those of another application, that one gets them from the copy.
+     */
     Statement backUp() {
         return Statement.of(
                 "INSERT INTO corrosion_deliveries SELECT ?1 || ' before', row_key, state FROM corrosion_deliveries"
@@ -82,16 +98,17 @@ record Names(DeliveryOptions options, int query, List<Note> notes) {
     }
 
     /**
-     * Returns the name to use now. An instance that does not tell its application may be one of this application, and then the two
-     * must use the same name. A listener that has marks of its own cannot go back.
+     * Returns the name to use now. That is the plain one if this application owns it, or if nameless instances run that
+     * may belong to it. A listener that has run under its qualified name never goes back, since its marks are there. A
+     * scheduled job may.
      *
-     * @param nameless queries of such instances that are running
+     * @param nameless queries of the nameless instances that are running
      */
     String choose(Set<Integer> nameless) {
         boolean joins = options.kind() == DeliveryOptions.Kind.RUNS
                 ? !nameless.isEmpty()
                 : !hasBegun(qualified()) && !nameless.isEmpty() && (inherits() || nameless.contains(query));
-        return isHolder() || joins ? plain() : qualified();
+        return ownsPlainName() || joins ? plain() : qualified();
     }
 
     /** Returns the options under a name. */
@@ -113,9 +130,11 @@ record Names(DeliveryOptions options, int query, List<Note> notes) {
     }
 
     /**
-     * Returns the statements that take over what was handled under the plain name.
+     * Returns the statements that copy what this application has handled from the plain name to the qualified one. They
+     * leave out the marks of queries that other applications have introduced, and copy nothing once the qualified name
+     * is in use.
      *
-     * @param isMoving whether this instance was running under it
+     * @param isMoving whether this instance was running under the plain name
      */
     List<Statement> inheritance(boolean isMoving) {
         if (options.kind() == DeliveryOptions.Kind.RUNS) { // the time of the last run; run 0 is no request

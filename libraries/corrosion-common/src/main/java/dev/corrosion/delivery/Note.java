@@ -6,8 +6,9 @@ import java.util.Comparator;
 import java.util.Objects;
 
 /**
- * Row of {@code corrosion_listener_queries}: a query, or with a negative number a fact about a name, which earlier versions ignore.
- * Notes have random numbers and never change, so concurrent ones do not overwrite each other.
+ * Row of {@code corrosion_listener_queries}. With a positive number it is a query that the listener has used. With a
+ * negative number it records a fact for {@link Names} or {@link FirstDeployment}, which earlier versions ignore. Such
+ * notes have random numbers and never change, so concurrent ones do not overwrite each other.
  *
  * @param kind one of the constants
  * @param author application, or for {@link #BEGINS} the run of a node

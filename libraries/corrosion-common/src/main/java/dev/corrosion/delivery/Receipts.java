@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Proof that a row was handled before its mark was deleted. An instance may see a row enter and leave and never see its mark, since
- * replication and subscriptions skip what has been overwritten.
+ * Tombstones of marks: a receipt shows that a row was handled, after its mark has been deleted. Another instance may
+ * see the row enter and leave but never see its mark, since replication and subscriptions skip what has been
+ * overwritten. Without the receipt it would deliver the row again.
  *
- * <p>Receipts are rows of {@code corrosion_deliveries} under the name {@code <listener> left <day>}, which no instance holds in
- * memory and earlier versions ignore. They count on the day after, too, and then later ones displace them.
+ * <p>Receipts are rows of {@code corrosion_deliveries} under the name {@code <listener> left <day>}, which no instance
+ * holds in memory and earlier versions ignore. They are valid on that day and the next. After that, writing new
+ * receipts deletes them.
  */
 final class Receipts {
 

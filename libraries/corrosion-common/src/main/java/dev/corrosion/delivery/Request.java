@@ -20,13 +20,13 @@ record Request(
 
     static final String WAITING = "Not delivered yet";
 
-    /** Needless if there is a mark or a receipt for its state. */
+    /** The row left the result before its call. A mark or a receipt for its state cancels the request. */
     static final String LEFT = WAITING + ": it has left the result";
 
     /** Like {@link #LEFT}, with the number of the query. Another query may leave the row out on purpose. */
     static final String STOPPED = WAITING + ": the last instance stopped, with query ";
 
-    /** The mark or the receipt for its state is that of an earlier time in the result. */
+    /** The row has entered the result again. A mark or a receipt is from the time before, and cancels nothing. */
     static final String AGAIN = WAITING + ": it has entered the result again";
 
     static Request of(Row stored, List<String> columns) {

@@ -15,7 +15,11 @@ import java.util.function.Function;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 
-/** Keeps the rows that leave the result before {@link SharedDelivery} follows it. Used on the thread of the node. */
+/**
+ * Watches the result while a listener is starting, which can take long if it waits for the cluster. It remembers the
+ * rows that enter and leave in that time, and turns them into requests when {@link SharedDelivery} has taken over. Used
+ * on the thread of the node.
+ */
 final class Witness implements Disposable {
 
     private static final String UNSURE =
@@ -48,7 +52,10 @@ final class Witness implements Disposable {
         this.isDeployed = isDeployed;
     }
 
-    /** Begins with the rows that this node writes. Changes of others may be history, whose receipts are gone. */
+    /**
+     * Begins with the rows that this node writes. Until the node is synced, the changes of others may be so old that
+     * their receipts are gone.
+     */
     void open() {
         follow(
                 Statement.of(
@@ -78,7 +85,7 @@ final class Witness implements Disposable {
         return String.valueOf(row.get(0));
     }
 
-    /** Subscribes anew, since an earlier subscription may still be reporting history. */
+    /** Subscribes anew, since an earlier subscription may still be reporting the changes of the first copy. */
     void watch(boolean isSynced) {
         Set<String> left = new HashSet<>();
         follow(options.query(), row -> SharedDelivery.key(options.key(), row), (all, rows) -> {
