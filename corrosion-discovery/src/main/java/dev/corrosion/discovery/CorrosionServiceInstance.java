@@ -93,19 +93,10 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
         Map<String, String> all = new HashMap<>(getMetadata());
         all.putAll(weight.metadata());
         String id = String.valueOf(getInstanceId());
+        String host = getHost();
+        int port = getPort();
         return Stream.of(new CorrosionServiceInstance(
-                id,
-                getServiceId(),
-                nodeId,
-                getHost(),
-                getPort(),
-                isSecure(),
-                scheme,
-                all,
-                tags,
-                status,
-                standing,
-                share));
+                id, getServiceId(), nodeId, host, port, isSecure(), scheme, all, tags, status, standing, share));
     }
 
     private URI createUri() {

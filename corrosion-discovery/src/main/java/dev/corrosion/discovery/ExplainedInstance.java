@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import static dev.corrosion.discovery.Standing.OUT;
 import static dev.corrosion.discovery.catalog.Columns.text;
 
 import dev.corrosion.Internal;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -49,24 +49,12 @@ public record ExplainedInstance(
     }
 
     private static CorrosionServiceInstance parse(CatalogRow row) {
-        return Objects.requireNonNullElseGet(
-                row.callable()
-                        ? ServiceRow.parse(
-                                row.row(), row.standing(), Shares.Share.of(row.row()), new InvalidRowLogger())
-                        : null,
-                () -> new CorrosionServiceInstance(
-                        row.id(),
-                        row.service(),
-                        row.nodeId(),
-                        "",
-                        0,
-                        false,
-                        "",
-                        Map.of(),
-                        List.of(),
-                        text(row.row(), "status"),
-                        Standing.OUT,
-                        null));
+        var valid = ServiceRow.parse(row.row(), row.standing(), Shares.Share.of(row.row()), new InvalidRowLogger());
+        String status = text(row.row(), "status");
+        return valid != null && row.callable()
+                ? valid
+                : new CorrosionServiceInstance(
+                        row.id(), row.service(), "", "", 0, false, "", Map.of(), List.of(), status, OUT, null);
     }
 
     private static String reason(CatalogRow instance, boolean hasTags) {
@@ -81,7 +69,7 @@ public record ExplainedInstance(
             return "It reports " + text(row, "status") + (detail.isBlank() ? "" : ": " + detail);
         } else if (row.getLong("critical") > 0) {
             return "One of its checks is critical";
-        } else if (instance.standing() == Standing.OUT) {
+        } else if (instance.standing() == OUT) {
             return "Its node is down, has left, or has restarted since the instance registered";
         } else if (!hasTags) {
             return "It lacks the query tags of this application";

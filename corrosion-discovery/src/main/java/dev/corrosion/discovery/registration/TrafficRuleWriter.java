@@ -1,5 +1,7 @@
 package dev.corrosion.discovery.registration;
 
+import static dev.corrosion.client.traffic.TrafficRule.CHECK;
+
 import dev.corrosion.Corrosion;
 import dev.corrosion.Internal;
 import dev.corrosion.Row;
@@ -46,8 +48,11 @@ public final class TrafficRuleWriter implements AutoCloseable {
 
     private static final String PUT = """
             INSERT INTO checks (instance_id, check_id, node_id, kind, status, output, definition, updated_at)
-            VALUES (?, ?, ?, 'rule', ?, ?, json_object('share', ?, 'target', ?), ?) ON CONFLICT DO UPDATE SET node_id = excluded.node_id,
+            VALUES (?, ?, ?, 'rule', ?, ?, json_object('share', ?, 'target', ?), unixepoch() * 1000)
+            ON CONFLICT DO UPDATE SET node_id = excluded.node_id,
                 status = excluded.status, output = excluded.output, definition = excluded.definition, updated_at = excluded.updated_at""";
+
+    private static final String DELETE = "DELETE FROM checks WHERE instance_id = ? AND check_id = ?";
 
     private static final Logger log = LoggerFactory.getLogger(TrafficRuleWriter.class);
 
@@ -101,9 +106,8 @@ public final class TrafficRuleWriter implements AutoCloseable {
         if (cause != Cause.REPAIR) {
             schedule(cause, 0);
         }
-        schedule(
-                Cause.REPAIR,
-                pauseMillis + MILLIS_PER_MEMBER + ThreadLocalRandom.current().nextLong(MILLIS_PER_MEMBER * members));
+        long jitter = ThreadLocalRandom.current().nextLong(MILLIS_PER_MEMBER * members);
+        schedule(Cause.REPAIR, Math.min(pauseMillis, INTERVAL.toMillis()) + MILLIS_PER_MEMBER + jitter);
     }
 
     private void schedule(Cause cause, long millis) {
@@ -136,18 +140,14 @@ public final class TrafficRuleWriter implements AutoCloseable {
         watch(!rules.isEmpty());
         Map<String, Row> rows = new HashMap<>();
         corrosion
-                .query(Statement.of("SELECT * FROM checks WHERE check_id = ?", TrafficRule.CHECK))
+                .query(Statement.of("SELECT * FROM checks WHERE check_id = ?", CHECK))
                 .forEach(row -> rows.put(Columns.text(row, "instance_id"), row));
         List<Statement> statements = new ArrayList<>();
         if (!rules.isEmpty()) {
             put(rules, rows, cause, statements);
         }
         if (cause != Cause.OWN_INSTANCES) {
-            rows.values()
-                    .forEach(row -> statements.add(Statement.of(
-                            "DELETE FROM checks WHERE instance_id = ? AND check_id = ?",
-                            row.get("instance_id"),
-                            TrafficRule.CHECK)));
+            rows.values().forEach(row -> statements.add(Statement.of(DELETE, row.get("instance_id"), CHECK)));
         }
         pauseMillis = 20 * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
         if (!statements.isEmpty()) {
@@ -163,9 +163,7 @@ public final class TrafficRuleWriter implements AutoCloseable {
                 .map(member -> Columns.text(member, "id"))
                 .collect(Collectors.toSet());
         members = Math.max(1, present.size());
-        List<Instance> instances = corrosion.query(Statement.of(Instance.QUERY)).stream()
-                .map(Instance::of)
-                .toList();
+        List<Instance> instances = Instance.read(corrosion);
         Map<String, TrafficRule> assigned = TrafficRule.assign(rules, instances);
         // The row of an instance that restarts stays, so that it gets no call before the next comparison.
         Set<String> absent =
@@ -186,16 +184,9 @@ public final class TrafficRuleWriter implements AutoCloseable {
                     || (cause != Cause.OWN_INSTANCES
                             && !CatalogTables.API.equals(instance.row().get("source")));
             if (!right && mayWrite) {
-                statements.add(Statement.of(
-                        PUT,
-                        instance.key(),
-                        TrafficRule.CHECK,
-                        self,
-                        status,
-                        rule.sentence(),
-                        rule.share(),
-                        rule.target().toString(),
-                        rule.updatedAt()));
+                String named = rule.target().toString();
+                statements.add(
+                        Statement.of(PUT, instance.key(), CHECK, self, status, rule.sentence(), rule.share(), named));
             }
         }
         rows.keySet().removeAll(absent);
@@ -205,17 +196,12 @@ public final class TrafficRuleWriter implements AutoCloseable {
     private void watch(boolean wanted) {
         if (wanted != watching) {
             watching = wanted;
-            instanceUpdates.update(
-                    !wanted
-                            ? Disposables.disposed()
-                            : Flux.merge(
-                                            updates("services")
-                                                    .map(update -> isOwn(update) ? Cause.OWN_INSTANCES : Cause.REPAIR),
-                                            updates("checks")
-                                                    .filter(update ->
-                                                            update.key().contains(TrafficRule.CHECK))
-                                                    .map(update -> Cause.REPAIR))
-                                    .subscribe(this::changed));
+            Flux<Cause> services =
+                    updates("services").map(update -> isOwn(update) ? Cause.OWN_INSTANCES : Cause.REPAIR);
+            Flux<Cause> checks = updates("checks")
+                    .filter(update -> update.key().contains(CHECK))
+                    .map(update -> Cause.REPAIR);
+            instanceUpdates.update(wanted ? Flux.merge(services, checks).subscribe(this::changed) : null);
         }
     }
 }

@@ -1,8 +1,11 @@
 package dev.corrosion.console;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.client.diagnosis.Diagnosis;
+import dev.corrosion.client.traffic.Target;
+import dev.corrosion.client.traffic.TrafficControl;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
@@ -12,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.springframework.boot.json.JsonWriter;
 
 /**
@@ -61,6 +65,7 @@ final class ConsoleData implements ApiExtension {
         follow = new FollowLimit(database);
         changes = Map.of(
                 "write", new WriteExecution(database)::answer,
+                "traffic", call -> traffic(corrosion, key -> Page.text(call, key)),
                 "rejoin", call -> OperationView.of(corrosion.operations().rejoin()),
                 "verify", call -> OperationView.of(corrosion.operations().verify(OperationView.member(call))));
     }
@@ -96,6 +101,19 @@ final class ConsoleData implements ApiExtension {
             call.permissions().requireWrite("*");
         }
         return json(source.apply(call));
+    }
+
+    private static Fields traffic(Corrosion corrosion, UnaryOperator<String> field) {
+        String action = field.apply("action");
+        String share = action.equals("Drain") ? "0%" : field.apply("share");
+        boolean force = field.apply("force").equals("true");
+        try {
+            TrafficControl control = new TrafficControl(corrosion, Target.of(field), "console", field.apply("reason"));
+            String done = action.equals("Resume") ? control.resume() : control.set(share, field.apply("for"), force);
+            return new Fields().with("done", done);
+        } catch (CorrosionException e) {
+            throw ApiException.badRequest(String.valueOf(e.getMessage()));
+        }
     }
 
     private static ApiResponse json(Fields answer) {

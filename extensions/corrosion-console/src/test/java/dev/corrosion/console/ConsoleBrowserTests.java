@@ -263,6 +263,26 @@ class ConsoleBrowserTests {
     }
 
     @Test
+    void drainsAndResumesAService() {
+        logIn(WRITER);
+        view("instances/stock", "stock:1");
+        tab.click("#view summary");
+        tab.evaluate("document.querySelector('#rule-instance').value = 'stock:2'");
+        tab.click("#rule-Drain");
+        await().until(() -> tab.text("#view .result").contains("There are: (service stock, instance stock:1)"));
+        tab.ignoreErrors("400 ()");
+
+        tab.evaluate("document.querySelector('#rule-instance').value = 'stock:1'");
+        tab.click("#rule-Drain");
+        await().until(() -> tab.text("#view table").contains("Drained (service stock, instance stock:1) by console"));
+        assertThat(tab.checkAccessibility()).isEmpty();
+        tab.screenshot(TARGET.resolve("console-drain.png"));
+
+        tab.click("#rule-Resume");
+        await().until(() -> tab.text("#view .result").startsWith("Resumed"));
+    }
+
+    @Test
     void failedChangesAreDeliveredAgainOrForgotten() {
         logIn(WRITER);
         view("listener/mailer", MARKUP);

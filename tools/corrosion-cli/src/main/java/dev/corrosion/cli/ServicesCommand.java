@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "Column 'called': the state. Callers use instances that are UP, else SUSPECT, else KEPT; never OUT.",
             "Column 'reason': status reported by the instance, and checks that are not passing with their output; else why it is not UP."
-        })
+        },
+        subcommands = {TrafficCommand.Drain.class, TrafficCommand.Weight.class, TrafficCommand.Resume.class})
 final class ServicesCommand extends ListCommand {
 
     private static final List<String> COLUMNS =
@@ -31,9 +32,9 @@ final class ServicesCommand extends ListCommand {
             SELECT s.service, s.instance_id AS instance, s.host || ':' || s.port AS address,
                 iif(s.callable, s.standing, 'OUT') AS called,
                 trim(CASE WHEN s.status = 'UP' THEN '' ELSE s.status || ' ' || s.status_detail END
-                    || coalesce((SELECT ' ' || group_concat(check_id || ' ' || lower(status)
-                        || iif(output = '', '', ': ' || substr(output, 1, 256)), ', ') FROM checks c
-                        WHERE c.instance_id = s.instance_id AND upper(c.status) <> 'PASSING'), '')) AS reason,
+                    || coalesce((SELECT ' ' || group_concat(iif(check_id = '_traffic_rule', output, check_id || ' ' || lower(status)
+                        || iif(output = '', '', ': ' || substr(output, 1, 256))), ', ') FROM checks c
+                        WHERE c.instance_id = s.instance_id AND (upper(c.status) <> 'PASSING' OR check_id = '_traffic_rule')), '')) AS reason,
                 s.zone, s.version, (SELECT coalesce(group_concat(value, ','), '') FROM json_each(s.tags)) AS tags,
                 coalesce((SELECT name FROM machines m WHERE m.node_id = s.node_id), s.node_id) AS node,
                 %s

@@ -1,6 +1,7 @@
 import { h, link, state } from './dom.js';
 import { count } from './format.js';
 import { PagedList, table } from './list.js';
+import { trafficForm } from './traffic.js';
 
 const STATES = ['UP', 'SUSPECT', 'KEPT', 'OUT']; // best first, named as in SQL and on the command line
 const MEANING = 'Callers use the instances that are UP. If there are none, they use those that are SUSPECT, and then those that are KEPT. They never use one that is OUT.';
@@ -49,7 +50,8 @@ export function showInstances(_node, service = '') {
   only.onchange = () => list.restart();
   return {
     element: h('section', { 'aria-labelledby': 'title' }, h('p', { className: 'path' }, link('Services', 'services')),
-      h('h1', { id: 'title' }, service || 'All instances'), h('p', { className: 'note' }, MEANING), list.element),
+      h('h1', { id: 'title' }, service || 'All instances'), h('p', { className: 'note' }, MEANING),
+      trafficForm(service, () => list.refresh()), list.element),
     refresh: () => list.refresh()
   };
 }

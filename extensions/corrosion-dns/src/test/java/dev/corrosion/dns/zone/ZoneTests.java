@@ -3,6 +3,8 @@ package dev.corrosion.dns.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.Corrosion;
+import dev.corrosion.discovery.registration.TrafficRuleWriter;
 import dev.corrosion.dns.Catalogue;
 import dev.corrosion.dns.DnsClient;
 import dev.corrosion.dns.DnsClient.Result;
@@ -101,6 +103,24 @@ class ZoneTests {
                 .containsExactly("_db._primary.consul. SRV 1 1 5432 0a000001.addr.consul.");
         assertThat(client.ask("SRV", "named.service.consul").answers())
                 .containsExactly("named.service.consul. SRV 1 1 80 localhost.");
+    }
+
+    @Test
+    void followsTrafficRules() {
+        Corrosion node = cluster.node(0).corrosion();
+        TrafficRuleWriter writer = new TrafficRuleWriter(node);
+        try (writer) {
+            for (int i = 1; i <= 3; i++) {
+                catalogue.register("web-" + i, "web", "127.0.1." + i, 80);
+            }
+            cluster.node(0).write("INSERT INTO traffic_rules (instance, share) VALUES ('web-1', 0), ('web-2', 5)");
+
+            await().untilAsserted(() -> assertThat(
+                            client.ask("SRV", "web.service.consul").answers())
+                    .containsExactlyInAnyOrder(
+                            "web.service.consul. SRV 1 1 80 7f000102.addr.consul.",
+                            "web.service.consul. SRV 1 19 80 7f000103.addr.consul."));
+        }
     }
 
     @Test

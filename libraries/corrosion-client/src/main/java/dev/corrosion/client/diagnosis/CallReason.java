@@ -12,6 +12,8 @@ public final class CallReason {
     public static final String COLUMNS = """
             s.standing, s.callable, s.status, substr(s.status_detail, 1, 500) AS detail, s.source, n.state,
             s.node_started < n.started_at AS outdated,
+            (SELECT substr(output, 1, 1000) FROM checks c
+                WHERE c.instance_id = s.instance_id AND c.check_id = '_traffic_rule' AND c.status = 'CRITICAL') AS drained,
             (SELECT substr(group_concat(c.check_id || ': ' || coalesce(nullif(substr(c.output, 1, 256), ''),
                 'critical, without any output so far'), '; '), 1, 1000) FROM checks c
                 WHERE c.instance_id = s.instance_id AND upper(c.status) NOT IN ('PASSING', 'WARNING')) AS critical""";
@@ -31,7 +33,7 @@ public final class CallReason {
         if (!instance.getBoolean("callable")) {
             return "It is registered without a valid host and port";
         }
-        String own = ofInstance(instance);
+        String own = instance.get("drained") instanceof String rule ? rule : ofInstance(instance);
         String node = ofNode(instance);
         return own.isEmpty() || node.isEmpty() ? own + node : own + ". " + node;
     }

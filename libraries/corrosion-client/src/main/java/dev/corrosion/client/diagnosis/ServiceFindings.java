@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.diagnosis.Finding.Subject;
+import dev.corrosion.client.traffic.TrafficRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +17,8 @@ final class ServiceFindings implements Supplier<List<Finding>> {
 
     /** A node that only keeps the catalogue for others has its tables, but not its views. */
     private static final Statement VIEWS = Statement.of("SELECT 1 FROM sqlite_schema WHERE name = 'service_instances'");
+
+    private static final Statement RULES = Statement.of("SELECT 1 FROM sqlite_schema WHERE name = 'traffic_rules'");
 
     /** SQLite takes {@code instance_id} from the row with the maximum, so the reason is that of the best instance. */
     private static final Statement TROUBLED =
@@ -48,6 +51,10 @@ final class ServiceFindings implements Supplier<List<Finding>> {
             if (!corrosion.query(VIEWS).isEmpty()) {
                 addTroubled(all);
                 addOrphans(all);
+            }
+            if (!corrosion.query(RULES).isEmpty()) {
+                TrafficRule.read(corrosion)
+                        .forEach(rule -> all.add(Finding.warning(Subject.SERVICES, rule.sentence() + ".")));
             }
         } catch (CorrosionException e) {
             all.add(Finding.incomplete("the services could not be read: " + e.getMessage()));

@@ -1,58 +1,66 @@
 package dev.corrosion.client.traffic;
 
+import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
+import dev.corrosion.Statement;
+import java.util.List;
 import java.util.Locale;
-import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The instances that a rule names, and the key of its row. An empty text stands for any.
  *
  * @param namespace counts only together with a service
- * @param instance ID of an instance, or its host and port
+ * @param instance ID of an instance without the suffix of its key, which changes at a restart; or its host and port
  * @param machine name or ID of a node, or the host of instances
  */
 public record Target(String namespace, String service, String instance, String machine, String version) {
 
+    private static final List<String> KINDS = List.of("namespace", "service", "instance", "machine", "version");
+
     public Target {
-        service = normalize(service);
+        service = service.replace('_', '-').replace('.', '-').replace(' ', '-').toLowerCase(Locale.ROOT);
+        instance = instance.indexOf('~') < 0 ? instance : instance.replaceFirst("~[0-9a-f]{12}$", "");
         namespace = service.isEmpty() ? "default" : namespace;
     }
 
-    private static String normalize(String service) {
-        return service.replace('_', '-').replace('.', '-').replace(' ', '-').toLowerCase(Locale.ROOT);
+    /** Creates a target from a function that returns the name of each kind. */
+    public static Target of(UnaryOperator<String> name) {
+        String[] all = KINDS.stream().map(name).toArray(String[]::new);
+        return new Target(all[0], all[1], all[2], all[3], all[4]);
+    }
+
+    List<String> names() {
+        return List.of(namespace, service, instance, machine, version);
+    }
+
+    private String name(String kind) {
+        return names().get(KINDS.indexOf(kind));
     }
 
     /** An instance, with the names by which rules know it. */
-    public record Instance(String key, Target names, String address, Row row) {
+    public record Instance(String key, Target names, Row row) {
 
         /** The node of an instance of Eureka's API is any that has its lease, and says nothing about its machine. */
-        public static final String QUERY = """
-                SELECT s.*, s.host || ':' || s.port AS address, coalesce(nullif(s.version, ''),
-                        iif(json_valid(s.metadata), s.metadata ->> 'version', NULL)) AS any_version,
+        private static final String QUERY = """
+                SELECT s.namespace, s.service, s.instance_id AS instance, s.host || ':' || s.port AS address, s.host, s.node_id, s.source, s.status,
+                    coalesce(nullif(s.version, ''), iif(json_valid(s.metadata), s.metadata ->> 'version', NULL)) AS version,
                     iif(s.source = 'eureka', s.host, coalesce(nullif(m.name, ''), n.name, s.node_id)) AS machine
                 FROM services s LEFT JOIN machines m ON m.node_id = s.node_id
                     LEFT JOIN corrosion_members n ON n.id = s.node_id""";
 
-        /** Reads a row of {@link #QUERY}. The suffix of a key is left out, since it changes when the instance restarts. */
-        public static Instance of(Row row) {
-            String key = text(row, "instance_id");
-            Target names = new Target(
-                    text(row, "namespace"),
-                    text(row, "service"),
-                    withoutSuffix(key),
-                    text(row, "machine"),
-                    text(row, "any_version"));
-            return new Instance(key, names, text(row, "address"), row);
+        public static List<Instance> read(Corrosion corrosion) {
+            return corrosion.query(Statement.of(QUERY)).stream()
+                    .map(row -> new Instance(text(row, "instance"), of(kind -> text(row, kind)), row))
+                    .toList();
         }
 
         /** Returns what all instances of its service have in common. */
         Target service() {
             return new Target(names.namespace, names.service, "", "", "");
         }
-    }
-
-    static String withoutSuffix(String key) {
-        return key.indexOf('~') < 0 ? key : key.replaceFirst("~[0-9a-f]{12}$", "");
     }
 
     static String text(Row row, String column) {
@@ -66,9 +74,9 @@ public record Target(String namespace, String service, String instance, String m
 
     boolean matches(Instance one) {
         return !isEmpty()
-                && (service.isEmpty() || (service.equals(one.names.service) && namespace.equals(one.names.namespace)))
+                && isOfService(one.names)
                 && fits(version, one.names.version)
-                && (fits(instance, one.names.instance) || instance.equals(one.key) || instance.equals(one.address))
+                && (fits(instance, one.names.instance) || instance.equals(one.row.get("address")))
                 && (fits(machine, one.names.machine)
                         || machine.equals(one.row.get("host"))
                         || machine.equals(one.row.get("node_id")));
@@ -76,10 +84,32 @@ public record Target(String namespace, String service, String instance, String m
 
     /** Returns whether another target has all the names that this one has. */
     boolean includes(Target other) {
-        return (service.isEmpty() || (service.equals(other.service) && namespace.equals(other.namespace)))
-                && fits(withoutSuffix(instance), withoutSuffix(other.instance))
+        return isOfService(other)
+                && fits(instance, other.instance)
                 && fits(machine, other.machine)
                 && fits(version, other.version);
+    }
+
+    /** Throws an exception that lists what exists, unless an instance matches. */
+    void requireMatch(List<Instance> all) {
+        Target whole = new Target(namespace, service, "", "", "");
+        Stream<Target> known = service.isEmpty() || all.stream().anyMatch(whole::matches)
+                ? all.stream()
+                        .filter(one -> whole.includes(one.names))
+                        .map(one -> of(kind -> name(kind).isEmpty() ? "" : one.names.name(kind)))
+                : all.stream().map(Instance::service);
+        String advice = "; use --force if one is yet to come. There are: " + list(known);
+        TrafficControl.require(all.stream().anyMatch(this::matches), "no instance matches " + this + advice);
+    }
+
+    static String list(Stream<?> names) {
+        List<String> some =
+                names.map(String::valueOf).distinct().sorted().limit(21).toList();
+        return some.isEmpty() ? "none" : String.join(", ", some) + (some.size() > 20 ? ", ..." : "");
+    }
+
+    private boolean isOfService(Target other) {
+        return service.isEmpty() || (service.equals(other.service) && namespace.equals(other.namespace));
     }
 
     private static boolean fits(String wanted, String name) {
@@ -88,14 +118,9 @@ public record Target(String namespace, String service, String instance, String m
 
     @Override
     public String toString() {
-        StringJoiner text = new StringJoiner(", ").setEmptyValue("nothing");
-        String[] kinds = {"namespace ", "service ", "instance ", "machine ", "version "};
-        String[] names = {namespace.equals("default") ? "" : namespace, service, instance, machine, version};
-        for (int i = 0; i < kinds.length; i++) {
-            if (!names[i].isEmpty()) {
-                text.add(kinds[i] + names[i]);
-            }
-        }
-        return text.toString();
+        return KINDS.stream()
+                .filter(kind -> !name(kind).isEmpty() && !(kind.equals("namespace") && namespace.equals("default")))
+                .map(kind -> kind + " " + name(kind))
+                .collect(Collectors.joining(", ", "(", ")"));
     }
 }

@@ -17,11 +17,12 @@ import java.util.stream.Collectors;
 /**
  * A row of the table {@code traffic_rules} that has an effect.
  *
+ * @param key as it was written, perhaps by SQL in another spelling
  * @param share of the calls, in hundredths of a percent; 0 drains
  * @param seen the latest {@code updatedAt} that was known when it was checked that an instance remains; the highest value if it was not
  * @param sentence what, who, why and until when, without a full stop
  */
-public record TrafficRule(Target target, int share, long updatedAt, long seen, String sentence) {
+public record TrafficRule(List<?> key, Target target, int share, long updatedAt, long seen, String sentence) {
 
     public static final String TABLE = "traffic_rules";
 
@@ -45,23 +46,24 @@ public record TrafficRule(Target target, int share, long updatedAt, long seen, S
     }
 
     private static TrafficRule of(Row row) {
-        Target target = new Target(
-                text(row, "namespace"),
-                text(row, "service"),
-                text(row, "instance"),
-                text(row, "machine"),
-                text(row, "version"));
+        Target target = Target.of(kind -> text(row, kind));
         int share = (int) row.getLong("points");
         String percent = BigDecimal.valueOf(share, 2).stripTrailingZeros().toPlainString();
         String until = row.get("expires_at") instanceof Long time && time >= 1_000_000_000
                 ? Instant.ofEpochSecond(time < 1_000_000_000_000L ? time : time / 1000)
                         .toString()
                 : text(row, "expires_at").matches("\\d{4}-.{5,30}") ? text(row, "expires_at") : "it is resumed";
-        String sentence = (share == 0 ? "Drained" : "Given " + percent + "% of the calls") + " (" + target + ")"
+        String sentence = (share == 0 ? "Drained" : "Given " + percent + "% of the calls") + " " + target
                 + (text(row, "set_by").isEmpty() ? "" : " by " + text(row, "set_by")) + " until " + until
                 + (text(row, "reason").isEmpty() ? "" : ": " + text(row, "reason"));
         long seen = row.get("seen") instanceof Long time ? time : Long.MAX_VALUE;
-        return new TrafficRule(target, share, row.getLong("updated"), seen, sentence.replaceAll("\\p{Cntrl}", " "));
+        return new TrafficRule(
+                row.values().subList(0, 5),
+                target,
+                share,
+                row.getLong("updated"),
+                seen,
+                sentence.replaceAll("\\p{Cntrl}", " "));
     }
 
     /**
