@@ -221,7 +221,16 @@ class ConsoleDataTests {
             boolean outdated,
             String expected) {
         Row instance = Row.of(
-                List.of("standing", "callable", "status", "detail", "critical", "state", "outdated", "source"),
+                List.of(
+                        "standing",
+                        "callable",
+                        "status",
+                        "detail",
+                        "critical",
+                        "state",
+                        "outdated",
+                        "source",
+                        "drained"),
                 standing,
                 callable ? 1L : 0L,
                 status,
@@ -229,7 +238,8 @@ class ConsoleDataTests {
                 critical,
                 node,
                 outdated ? 1L : 0L,
-                "");
+                "",
+                null);
         assertThat(CallReason.text(instance)).isEqualTo(expected);
     }
 }

@@ -31,9 +31,11 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
     public TrafficControl {
         require(!target.isEmpty(), "name a service, an instance or a machine");
         require(target.toString().length() < 1000, "the names are too long");
+        // A node that only keeps the table for others has no index on it.
+        String declared = "SELECT 1 FROM sqlite_schema WHERE name = 'corrosion_expiry_traffic_rules'";
         require(
-                corrosion.status().tables().contains(TrafficRule.TABLE),
-                "this node has no table traffic_rules; ask an agent of this version");
+                !corrosion.query(Statement.of(declared)).isEmpty(),
+                "this node knows no traffic rules; ask an agent of this version");
     }
 
     /** Gives the target a share such as {@code 5%}, where 0% drains it, for a time such as {@code 2h}. Returns the rule. */
