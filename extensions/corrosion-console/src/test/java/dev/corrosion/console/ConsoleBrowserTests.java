@@ -275,7 +275,7 @@ class ConsoleBrowserTests {
         tab.evaluate("document.querySelector('#rule-instance').value = 'stock:1'");
         tab.click("#rule-Drain");
         await().until(() -> tab.text("#view table").contains("Drained (service stock, instance stock:1) by console"));
-        assertThat(tab.checkAccessibility()).isEmpty();
+        assertThat(tab.checkAccessibility().get("violations")).isEmpty();
         tab.screenshot(TARGET.resolve("console-drain.png"));
 
         tab.click("#rule-Resume");
@@ -373,8 +373,9 @@ class ConsoleBrowserTests {
         logIn(WRITER);
         view(view, "");
         await().until(() -> tab.isTrue("document.activeElement.id === 'main'")); // the view has its data
-        String controls = "[...document.querySelectorAll('a, button, input, select, textarea, [tabindex=\"0\"]')]"
-                + ".filter(e => !e.disabled && e.checkVisibility())";
+        String controls =
+                "[...document.querySelectorAll('a, button, input, select, textarea, summary, [tabindex=\"0\"]')]"
+                        + ".filter(e => !e.disabled && e.checkVisibility())";
         int expected = tab.evaluate(controls + ".length").asInt();
         tab.evaluate("document.activeElement.blur(); window.reached = new Set(); scrollTo(0, 0);"
                 + " document.querySelector('.skip').focus(); reached.add(document.activeElement); 0");
