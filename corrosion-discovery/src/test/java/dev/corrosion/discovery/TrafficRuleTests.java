@@ -149,7 +149,7 @@ class TrafficRuleTests {
         awaitCalled("");
     }
 
-    @Tag("long")
+    @Tag("nightly")
     @Test
     void ruleExpires() {
         first.write("INSERT INTO traffic_rules (instance) VALUES ('a')");

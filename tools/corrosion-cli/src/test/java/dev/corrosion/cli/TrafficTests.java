@@ -3,12 +3,20 @@ package dev.corrosion.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionOptions;
+import dev.corrosion.WriteRule;
 import dev.corrosion.cli.TestAgent.Result;
+import dev.corrosion.client.ClientOptions;
+import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.registration.TrafficRuleWriter;
 import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.AccessToken.Scope;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
+import dev.corrosion.spring.LiveStreams;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -119,6 +127,37 @@ class TrafficTests {
         await().until(() -> called().size() == 2);
         assertThat(run("services resume orders --instance o1").status()).isZero();
         assertThat(called()).hasSize(3);
+    }
+
+    @Test
+    void applicationOfAnAgentFollowsTheRules() {
+        ClientOptions options = ClientOptions.of(List.of(agent.address())).withToken(READER);
+        try (CorrosionClient client = CorrosionClient.connect(options);
+                CorrosionDiscovery discovery = new CorrosionDiscovery(client, new LiveStreams())) {
+            run("services drain orders --instance o1");
+            run("services weight orders --version 2 20%");
+
+            await().untilAsserted(() -> assertThat(discovery.instances("orders"))
+                    .extracting(instance -> instance.getMetadata().get("weight"))
+                    .containsExactly("4", "1"));
+        }
+    }
+
+    @Test
+    void writeRulesApply(@TempDir Path directory) {
+        CorrosionOptions guarded = CorrosionOptions.builder()
+                .database(directory.resolve("guarded.db"))
+                .schema(CatalogTables.SCHEMA.sql())
+                .host("127.0.0.1")
+                .port(0)
+                .writeRules(List.of(new WriteRule(List.of("traffic_rules"), Set.of(), Set.of("operator"))))
+                .build();
+        try (TestAgent other =
+                new TestAgent(directory, "", HttpApiOptions.DEFAULT, options -> Corrosion.open(guarded))) {
+            assertThat(other.run("services", "drain", "orders", "--force").err())
+                    .contains("traffic_rules");
+            assertThat(other.values("SELECT 1 FROM traffic_rules")).isEmpty();
+        }
     }
 
     @Test
