@@ -172,8 +172,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: >-
-            Calls of {{ $labels.instance }} to an instance of {{ $labels.service }} keep failing, so it stays ejected. Find it in the caller's actuator, and restart or drain it.
-            See docs/guides/discovery.md
+            Calls of {{ $labels.instance }} to an instance of {{ $labels.service }} keep failing, so it stays ejected. Find it in the caller's /actuator/loadbalancer, and restart or drain it.
+            See docs/guides/load-balancing.md#why-does-an-instance-get-no-calls
 
       - alert: CorrosionRetriesOverBudget
         expr: rate(corrosion_loadbalancer_retries_total{outcome="over-budget"}[3m]) > 0
@@ -182,4 +182,4 @@ groups:
         annotations:
           summary: >-
             So many calls of {{ $labels.instance }} to {{ $labels.service }} fail that the retry budget refuses retries. Look at the instances of that service, and at the network to them.
-            See docs/guides/discovery.md
+            See docs/guides/load-balancing.md#retries

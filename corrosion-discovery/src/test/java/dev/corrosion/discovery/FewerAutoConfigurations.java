@@ -19,15 +19,22 @@ public final class FewerAutoConfigurations implements AutoConfigurationImportFil
 
     private static final Pattern UNRELATED = Pattern.compile("org\\.springframework\\..*("
             + "\\.(micrometer|metrics|cache|restclient|http\\.client|admin|aop|jmx|info|task|audit|beans|condition|env|logging"
-            + "|management|sbom|scheduling|startup|exchanges|mappings|error|hypermedia|security)\\."
+            + "|management|sbom|scheduling|startup|exchanges|mappings|error|hypermedia|security|validation)\\."
             + "|actuate\\.autoconfigure\\.context\\.|cloud\\.(autoconfigure|config|configuration)\\."
             + "|Observation|Multipart|DiskSpace|SslHealth|WebSession).*");
 
+    /** The two gateways exclude each other, so a test names the packages of these that it wants. */
+    private static final Pattern CLIENTS = Pattern.compile("org\\.springframework\\.cloud\\.(gateway|openfeign)\\..*");
+
+    public static final String CLIENT_PACKAGES = "test.client-packages";
+
     private boolean all;
+    private Pattern clients = Pattern.compile("none");
 
     @Override
     public void setEnvironment(Environment environment) {
         all = environment.getProperty(PROPERTY, Boolean.class, false);
+        clients = Pattern.compile(environment.getProperty(CLIENT_PACKAGES, "none"));
     }
 
     @Override
@@ -35,7 +42,10 @@ public final class FewerAutoConfigurations implements AutoConfigurationImportFil
         boolean[] wanted = new boolean[names.length];
         for (int i = 0; i < names.length; i++) {
             String name = names[i];
-            wanted[i] = all || name == null || !UNRELATED.matcher(name).matches();
+            wanted[i] = name == null
+                    || (CLIENTS.matcher(name).matches()
+                            ? clients.matcher(name).find()
+                            : all || !UNRELATED.matcher(name).matches());
         }
         return wanted;
     }

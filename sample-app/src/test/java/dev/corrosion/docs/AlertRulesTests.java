@@ -86,7 +86,6 @@ class AlertRulesTests {
         List<String> series = scrape(directory).lines().toList();
 
         assertThat(rules())
-                .filteredOn(rule -> !rule.expression().contains("corrosion_loadbalancer_"))
                 .allSatisfy(rule ->
                         assertThat(unknown(rule, series)).as(rule.name()).isEmpty());
     }

@@ -38,7 +38,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param group Name of the group of instances to which this one belongs. Default: the entry "group" of the metadata.
  * @param version Version of the application. Default: the version in the build information, else
  *     spring.application.version.
- * @param weight Share of calls for this instance, relative to other instances, if the load balancer uses weights.
+ * @param weight Share of calls for this instance, relative to other instances.
  *     Default: the entry "weight" of the metadata, else 1.
  * @param initialStatus Status with which this instance is registered. If it is not UP, the application's health is
  *     ignored until another status is set.

@@ -49,9 +49,13 @@ public class DirectLoadBalancerConfiguration {
     }
 
     private static @Nullable UnaryOperator<ServiceInstanceListSupplierBuilder> configuration(Environment environment) {
+        return CONFIGURATIONS.get(configurationName(environment));
+    }
+
+    static String configurationName(Environment environment) {
         String client = String.valueOf(LoadBalancerClientFactory.getName(environment));
-        return CONFIGURATIONS.get(environment.getProperty(
-                CLIENT_PROPERTY.replace("%s", client), environment.getProperty(DEFAULT_PROPERTY, "default")));
+        return environment.getProperty(
+                CLIENT_PROPERTY.replace("%s", client), environment.getProperty(DEFAULT_PROPERTY, "default"));
     }
 
     static final class OnSupportedConfiguration implements Condition {

@@ -1,0 +1,121 @@
+package dev.corrosion.discovery.loadbalancer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.corrosion.discovery.loadbalancer.Backend.Fault;
+import java.io.IOException;
+import java.net.Socket;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.http.HttpMethod;
+
+/** What holds for each kind of client, with real connections. */
+@NullUnmarked
+abstract class ClientContract {
+
+    static final String FAILED = "failed";
+    static final int MAX_SERVICES = 200;
+
+    private static final AtomicInteger services = new AtomicInteger();
+
+    final Backend bad = new Backend();
+    final Backend good = new Backend();
+
+    /** A name that no test has used, so that the load balancer knows nothing of it. */
+    final String service = "s" + services.incrementAndGet() + "x";
+
+    Socket refusing;
+
+    abstract Caller caller() throws SQLException;
+
+    /** Returns the body of a response with status 200. */
+    abstract String exchange(HttpMethod method, String path, String body) throws Exception;
+
+    @BeforeEach
+    void reservePort() throws IOException {
+        refusing = Backend.refusing();
+    }
+
+    @AfterEach
+    void closeInstances() throws IOException {
+        bad.close();
+        good.close();
+        refusing.close();
+    }
+
+    /** Makes calls one after the other, each with a path of its own. */
+    List<String> calls(HttpMethod method, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> {
+                    try {
+                        return exchange(method, "/c" + i, method.equals(HttpMethod.POST) ? "tea" : null);
+                    } catch (Exception e) {
+                        return FAILED;
+                    }
+                })
+                .toList();
+    }
+
+    @Test
+    void movesPostThatWasNeverSent() throws SQLException {
+        caller().register(service, refusing.getLocalPort(), good.port());
+
+        assertThat(calls(HttpMethod.POST, 40)).containsOnly("got tea");
+        assertThat(good.requests).hasSize(40).doesNotHaveDuplicates();
+        assertThat(caller().view(service).get(0).state()).isIn("ejected", "probing");
+        assertThat(caller().view(service))
+                .extracting(InstanceView::callsInFlight)
+                .containsOnly(0);
+    }
+
+    @Test
+    void neverSendsPostTwice() throws SQLException {
+        bad.fault = Fault.RESETS;
+        caller().register(service, bad.port(), good.port());
+
+        List<String> results = calls(HttpMethod.POST, 6);
+
+        assertThat(results).filteredOn(FAILED::equals).isNotEmpty().hasSameSizeAs(bad.requests);
+        assertThat(Stream.concat(bad.requests.stream(), good.requests.stream()))
+                .hasSize(6)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void movesGetThatGotNoAnswer() throws SQLException {
+        bad.fault = Fault.RESETS;
+        caller().register(service, bad.port(), good.port());
+
+        assertThat(calls(HttpMethod.GET, 6)).containsOnly("got ");
+        assertThat(bad.requests).isNotEmpty();
+    }
+
+    @Test
+    void ejectsInstanceThatAnswers503AndRepeatsNoCall() throws SQLException {
+        bad.fault = Fault.STATUS_503;
+        caller().register(service, bad.port(), good.port());
+
+        List<String> results = calls(HttpMethod.GET, 40);
+
+        assertThat(results).filteredOn(FAILED::equals).hasSameSizeAs(bad.requests);
+        assertThat(bad.requests.size() + good.requests.size()).isEqualTo(40);
+        assertThat(caller().view(service).get(0).reason()).contains("calls in a row failed");
+    }
+
+    @Test
+    void status404IsNoFailure() throws SQLException {
+        bad.fault = Fault.STATUS_404;
+        caller().register(service, bad.port(), good.port());
+
+        calls(HttpMethod.GET, 24);
+
+        assertThat(caller().view(service).get(0).state()).isEqualTo("active");
+    }
+}
