@@ -4,7 +4,8 @@ import dev.corrosion.discovery.loadbalancer.Chooser.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.function.LongSupplier;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,28 +40,30 @@ final class AdaptiveLoadBalancer
 
     private static final Logger log = LoggerFactory.getLogger(AdaptiveLoadBalancer.class);
 
-    private final String service;
-    private final ClientSettings settings;
-    private final LongSupplier clock;
-    private final Runnable onFirstInstance;
+    final String service;
+    final AtomicLong ejections = new AtomicLong();
+    final AtomicLong retries = new AtomicLong();
+    final AtomicLong retriesOverBudget = new AtomicLong();
 
-    /** Guarded by this, like all that follows. */
+    /** Completes when there has been an instance. Anyone can make a gateway ask for names that have none. */
+    final CompletableFuture<AdaptiveLoadBalancer> inUse = new CompletableFuture<>();
+
+    private final ClientSettings settings;
+    private final long origin = System.nanoTime();
+
+    /** Guarded by this, like the budget. */
     private final Chooser chooser;
 
-    private boolean hadInstances;
     private int budget = MAX_BUDGET;
-    private long ejections;
-    private long retries;
-    private long retriesOverBudget;
 
-    /** @param clock nanoseconds */
-    AdaptiveLoadBalancer(String service, ClientSettings settings, LongSupplier clock, Runnable onFirstInstance) {
-        long origin = clock.getAsLong();
+    AdaptiveLoadBalancer(String service, ClientSettings settings) {
         this.service = service;
         this.settings = settings;
-        this.clock = () -> clock.getAsLong() - origin;
-        this.onFirstInstance = onFirstInstance;
         this.chooser = new Chooser(settings.zone(), new SplittableRandom(), this::onEjectedOrRestored);
+    }
+
+    private long now() {
+        return System.nanoTime() - origin;
     }
 
     @Override
@@ -74,6 +77,7 @@ final class AdaptiveLoadBalancer
                 log.warn("No servers available for service: {}", service);
                 return new EmptyResponse();
             }
+            inUse.complete(this);
             if (attempts != null) {
                 attempts.choose(chosen);
             }
@@ -94,21 +98,10 @@ final class AdaptiveLoadBalancer
         return attempts == null || !settings.retries() ? List.of() : attempts.tried();
     }
 
-    private @Nullable ServiceInstance choose(List<ServiceInstance> instances, List<ServiceInstance> avoided) {
-        ServiceInstance chosen;
-        boolean first;
-        synchronized (this) {
-            long now = clock.getAsLong();
-            chooser.update(instances, now);
-            chosen = avoided.isEmpty() ? null : chooser.chooseOther(avoided, now);
-            chosen = chosen == null ? chooser.choose(now) : chosen;
-            first = chosen != null && !hadInstances;
-            hadInstances |= first;
-        }
-        if (first) {
-            onFirstInstance.run();
-        }
-        return chosen;
+    private synchronized @Nullable ServiceInstance choose(List<ServiceInstance> all, List<ServiceInstance> avoided) {
+        chooser.update(all, now());
+        ServiceInstance other = avoided.isEmpty() ? null : chooser.chooseOther(avoided, now());
+        return other == null ? chooser.choose(now()) : other;
     }
 
     /** Follows the calls of all blocking clients. Reactive ones have to bring their attempts, to report cancellations. */
@@ -160,11 +153,11 @@ final class AdaptiveLoadBalancer
     }
 
     synchronized Chooser.@Nullable Call start(ServiceInstance instance) {
-        return chooser.start(instance, clock.getAsLong());
+        return chooser.start(instance, now());
     }
 
     synchronized void end(Chooser.Call call, Outcome outcome) {
-        chooser.end(call, outcome, clock.getAsLong());
+        chooser.end(call, outcome, now());
         if (outcome == Outcome.SUCCESS || outcome == Outcome.REJECTED) {
             budget = Math.min(MAX_BUDGET, budget + 1);
         }
@@ -172,14 +165,14 @@ final class AdaptiveLoadBalancer
 
     synchronized boolean allowRetry(List<ServiceInstance> tried, boolean sendAgain) {
         int cost = sendAgain ? COST_OF_REQUEST : 1;
-        if (!settings.retries() || chooser.chooseOther(tried, clock.getAsLong()) == null) {
+        if (!settings.retries() || chooser.chooseOther(tried, now()) == null) {
             return false;
         } else if (budget < cost) {
-            retriesOverBudget++;
+            retriesOverBudget.incrementAndGet();
             return false;
         }
         budget -= cost;
-        retries++;
+        retries.incrementAndGet();
         return true;
     }
 
@@ -188,13 +181,8 @@ final class AdaptiveLoadBalancer
         if (state.inUse()) {
             log.info("Instance {} of service {} answers again, and gets its share of calls back", address, service);
         } else {
-            ejections++;
-            log.warn(
-                    "Ejected instance {} of service {}, because {} while other instances answered. It gets single calls"
-                            + " until one succeeds",
-                    address,
-                    service,
-                    state.cause);
+            ejections.incrementAndGet();
+            log.warn("Ejected instance {} of service {} until it answers again: {}", address, service, state.cause);
         }
     }
 
@@ -207,25 +195,12 @@ final class AdaptiveLoadBalancer
     }
 
     private synchronized void update(List<ServiceInstance> instances) {
-        chooser.update(instances, clock.getAsLong());
+        chooser.update(instances, now());
     }
 
     synchronized List<InstanceView> instances() {
-        long now = clock.getAsLong();
-        return chooser.listed(now).stream()
-                .map(state -> InstanceView.of(state, chooser, now))
+        return chooser.listed(now()).stream()
+                .map(state -> InstanceView.of(state, chooser, now()))
                 .toList();
-    }
-
-    synchronized long ejections() {
-        return ejections;
-    }
-
-    synchronized long retries() {
-        return retries;
-    }
-
-    synchronized long retriesOverBudget() {
-        return retriesOverBudget;
     }
 }

@@ -6,7 +6,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -141,7 +140,7 @@ final class Chooser {
         nextPlan = now;
     }
 
-    private static String metadata(ServiceInstance instance, String key) {
+    static String metadata(ServiceInstance instance, String key) {
         Map<String, String> metadata = instance.getMetadata();
         return metadata == null ? "" : String.valueOf(metadata.getOrDefault(key, ""));
     }
@@ -187,21 +186,16 @@ final class Chooser {
     @Nullable ServiceInstance chooseOther(Collection<ServiceInstance> tried, long now) {
         advance(now);
         List<Key> keys = tried.stream().map(Key::new).toList();
-        List<InstanceState> others = listed.stream()
-                .filter(state -> state.weight > 0 && !keys.contains(new Key(state.instance)))
-                .toList();
-        // Among equals, the weights decide, so that a canary gets no more retries than calls.
         InstanceState best = null;
-        double bestDraw = 0;
-        Comparator<InstanceState> better = Comparator.comparing((InstanceState state) -> !state.inUse())
-                .thenComparing(state -> state.badCallsInARow() > 0)
-                .thenComparing(state -> !state.local && shareOfOtherZones == 0);
-        for (InstanceState state : others) {
-            double draw = random.nextExponential() / (state.weight * share(state, now));
-            int order = best == null ? -1 : better.compare(state, best);
-            if (order < 0 || (order == 0 && draw < bestDraw)) {
-                best = state;
-                bestDraw = draw;
+        double bestScore = Double.MAX_VALUE;
+        for (InstanceState state : listed) {
+            if (state.weight > 0 && !keys.contains(new Key(state.instance))) {
+                int rank = (state.inUse() ? 0 : 4) + (state.badCallsInARow() > 0 ? 2 : 0) + (state.local ? 0 : 1);
+                // Within a rank, a weighted draw decides, so that a canary gets no more retries than calls.
+                double draw = random.nextExponential() / state.weight;
+                double score = rank + draw / (1 + draw);
+                best = score < bestScore ? state : best;
+                bestScore = Math.min(score, bestScore);
             }
         }
         return best == null ? null : best.instance;
@@ -316,7 +310,7 @@ final class Chooser {
             state.takeOut(Phase.EJECTED, state.failures.series() + " calls in a row failed", now);
             onEjectedOrRestored.accept(state);
         } else if (lateCalls.isOutlier(state.lateCalls)) {
-            state.takeOut(Phase.PAUSED, state.lateCalls.series() + " calls in a row were not answered in time", now);
+            state.takeOut(Phase.PAUSED, state.lateCalls.series() + " calls in a row were late", now);
         } else {
             return false;
         }

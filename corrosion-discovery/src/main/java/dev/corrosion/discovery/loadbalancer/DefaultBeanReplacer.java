@@ -50,7 +50,8 @@ public final class DefaultBeanReplacer implements BeanPostProcessor {
     private Object balancer() {
         Environment environment = beans.getBean(Environment.class);
         String service = String.valueOf(LoadBalancerClientFactory.getName(environment));
-        return beans.getBean(LoadBalancers.class).create(service, beans, environment);
+        ClientSettings settings = ClientSettings.read(service, beans, environment);
+        return beans.getBean(LoadBalancers.class).add(new AdaptiveLoadBalancer(service, settings));
     }
 
     /** For the context of the application, and for that of each load balancer. */

@@ -27,7 +27,8 @@ enum Failure {
         List<Throwable> causes = Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
                 .toList();
-        if (Thread.currentThread().isInterrupted() || causes.stream().anyMatch(Failure::isInterruption)) {
+        if (Thread.currentThread().isInterrupted()
+                || causes.stream().anyMatch(InterruptedException.class::isInstance)) {
             return CANCELLED;
         } else if (causes.stream().anyMatch(Failure::isOfConnecting)
                 && causes.stream().noneMatch(Failure::wasSent)) {
@@ -36,10 +37,6 @@ enum Failure {
             return NO_ANSWER;
         }
         return OTHER;
-    }
-
-    private static boolean isInterruption(Throwable cause) {
-        return cause instanceof InterruptedException;
     }
 
     private static boolean isOfConnecting(Throwable cause) {

@@ -75,7 +75,7 @@ final class InstanceState {
     void takeOut(Phase next, String why, long now) {
         doublings = now - rampStart > FORGIVEN_AFTER ? 0 : doublings;
         phase = next;
-        cause = why;
+        cause = why + " while other instances answered";
         probed = false;
         badProbes = 0;
         postponeProbe(now);

@@ -1,34 +1,22 @@
 package dev.corrosion.discovery.loadbalancer;
 
+import dev.corrosion.discovery.catalog.Shares;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.Map;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
  * How this process treats an instance.
  *
- * @param state one of {@link State}, in lower case
+ * @param state a word such as {@code active} or {@code ejected}
  * @param reason why it gets the calls that it gets, in whole sentences
  * @param calls calls since it has joined the list
  */
 public record InstanceView(
         @Nullable String id, String address, String state, String reason, int callsInFlight, long calls) {
 
-    enum State {
-        ACTIVE,
-        WARMING,
-        SLOW,
-        EJECTED,
-        PROBING,
-        UNUSED,
-        EXCLUDED;
-
-        String word() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
+    static final List<String> STATES = List.of("active", "warming", "slow", "ejected", "probing", "unused", "excluded");
 
     static String address(ServiceInstance instance) {
         return instance.getHost() + ":" + instance.getPort();
@@ -36,51 +24,35 @@ public record InstanceView(
 
     /** Returns the view of an instance that the load balancer does not get. */
     static InstanceView excluded(ServiceInstance instance, String reason) {
-        return new InstanceView(instance.getInstanceId(), address(instance), State.EXCLUDED.word(), reason, 0, 0);
+        return new InstanceView(instance.getInstanceId(), address(instance), "excluded", reason, 0, 0);
     }
 
     static InstanceView of(InstanceState known, Chooser chooser, long now) {
         long percent = Math.round(100 * chooser.share(known, now));
+        String part = "It gets " + percent + " % of its share, because it is ";
         if (known.weight == 0) {
-            return of(known, State.UNUSED, "It gets no calls, because its weight is 0.");
+            return of(known, "unused", "It gets no calls, because its weight is 0");
         } else if (!known.local && !chooser.spillsOver()) {
-            return of(known, State.UNUSED, "It gets no calls, because the caller's zone has enough instances.");
+            return of(known, "unused", "It gets no calls, because the caller's zone has enough instances");
         } else if (!known.inUse() && now >= known.nextProbe) {
-            return of(known, State.PROBING, "It gets a single call at its next turn, because " + known.cause + ".");
+            return of(known, "probing", "It gets a single call at its next turn, because " + known.cause);
         } else if (!known.inUse()) {
-            return of(
-                    known,
-                    known.phase == InstanceState.Phase.EJECTED ? State.EJECTED : State.SLOW,
-                    "It gets no calls, because " + known.cause
-                            + " while other instances answered. It is tried again in "
-                            + (Duration.ofNanos(known.nextProbe - now).toSeconds() + 1) + " s.");
+            long seconds = Duration.ofNanos(known.nextProbe - now).toSeconds() + 1;
+            String state = known.phase == InstanceState.Phase.EJECTED ? "ejected" : "slow";
+            return of(known, state, "It gets no calls for up to " + seconds + " s, because " + known.cause);
         } else if (known.ramp(now) < 1) {
-            return of(
-                    known,
-                    State.WARMING,
-                    "It gets " + percent + " % of its share, because it is new or has recovered.");
+            return of(known, "warming", part + "new or has recovered");
         } else if (percent < 100) {
-            return of(
-                    known, State.SLOW, "It gets " + percent + " % of its share, because it is slower than the others.");
+            return of(known, "slow", part + "slower than the others");
         }
         return of(
-                known,
-                State.ACTIVE,
-                known.local
-                        ? "It gets its full share."
-                        : "It gets calls that the caller's zone has too few instances for.");
+                known, "active", known.local ? "It gets its full share" : "It gets what the caller's zone cannot take");
     }
 
-    private static InstanceView of(InstanceState known, State state, String reason) {
+    private static InstanceView of(InstanceState known, String state, String reason) {
         ServiceInstance instance = known.instance;
-        Map<String, String> metadata = instance.getMetadata();
-        String rule = metadata == null ? null : metadata.get("traffic-rule");
-        return new InstanceView(
-                instance.getInstanceId(),
-                address(instance),
-                state.word(),
-                rule == null ? reason : reason + " " + rule,
-                known.inFlight,
-                known.calls);
+        String rule = Chooser.metadata(instance, Shares.METADATA);
+        String both = reason + (rule.isEmpty() ? "." : ". " + rule + ".");
+        return new InstanceView(instance.getInstanceId(), address(instance), state, both, known.inFlight, known.calls);
     }
 }

@@ -16,9 +16,9 @@ final class Rotation {
         private boolean delayed;
         private double due;
 
-        private void schedule(double rate) {
+        private void schedule(double rate, double clock) {
             stride = 1 / rate;
-            due = last + stride;
+            due = Math.min(last, clock + stride) + stride; // a delay may stem from other rates
         }
     }
 
@@ -36,7 +36,7 @@ final class Rotation {
     }
 
     void add(InstanceState state, double rate) {
-        state.turn.schedule(rate);
+        state.turn.schedule(rate, clock);
         queue.add(state);
     }
 

@@ -2,6 +2,7 @@ package dev.corrosion.discovery.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.discovery.FewerAutoConfigurations;
 import dev.corrosion.discovery.ServiceRows;
 import dev.corrosion.discovery.loadbalancer.Backend.Fault;
 import java.io.IOException;
@@ -29,9 +30,12 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ReactorClientHttpRequestFactory;
+import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.service.annotation.PostExchange;
+import org.springframework.web.service.registry.ImportHttpServices;
 
 /** What an application has set or defined takes precedence. */
 @NullUnmarked
@@ -169,6 +173,27 @@ class OwnSettingsTests {
 
         assertThat(chosen(40)).filteredOn("orders2"::equals).hasSizeBetween(19, 21);
     }
+
+    @Test
+    void httpServiceClientsAreCovered() throws SQLException, IOException {
+        caller = new Caller(WebApplicationType.NONE, false, WithHttpService.class, FewerAutoConfigurations.ALL);
+        try (Socket refusing = Backend.refusing()) {
+            caller.register("orders", refusing.getLocalPort(), first.port());
+            Orders orders = caller.context.getBean(Orders.class);
+
+            assertThat(IntStream.range(0, 4).mapToObj(i -> orders.add("tea"))).containsOnly("got tea");
+            assertThat(caller.view("orders").get(0).calls()).isPositive();
+        }
+    }
+
+    interface Orders {
+        @PostExchange("/")
+        String add(@RequestBody String item);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ImportHttpServices(group = "orders", types = Orders.class)
+    static class WithHttpService {}
 
     @Test
     void supplierOfConfigurationDecidesAndLearnsTheChoice() throws SQLException {

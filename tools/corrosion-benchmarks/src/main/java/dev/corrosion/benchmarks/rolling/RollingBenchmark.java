@@ -5,6 +5,7 @@ import dev.corrosion.benchmarks.support.Target;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -14,14 +15,14 @@ public final class RollingBenchmark {
     /** Numbers of failed calls, for 500 calls per second to three servers. */
     static final List<Target> TARGETS = List.of(
             Target.atMost("reactive.restart", 0, "%.0f"),
-            Target.atMost("reactive.kill.after-detection", 0, "%.0f"),
-            Target.atMost("reactive.retry", 0, "%.0f"),
+            Target.atMost("reactive.kill.post.after-detection", 0, "%.0f"),
+            Target.atMost("reactive.kill.get", 0, "%.0f"),
             Target.atMost("blocking.restart", 0, "%.0f"),
-            Target.atMost("blocking.kill.after-detection", 0, "%.0f"),
-            Target.atMost("blocking.retry", 0, "%.0f"),
+            Target.atMost("blocking.kill.post.after-detection", 0, "%.0f"),
+            Target.atMost("blocking.kill.get", 0, "%.0f"),
             Target.atMost("feign.restart", 0, "%.0f"),
-            Target.atMost("feign.kill.after-detection", 0, "%.0f"),
-            Target.atMost("feign.retry", 0, "%.0f"));
+            Target.atMost("feign.kill.post.after-detection", 0, "%.0f"),
+            Target.atMost("feign.kill.get", 0, "%.0f"));
 
     private static final long SETTLE_MILLIS = 1000;
     private static final double NANOS_PER_SECOND = 1e9;
@@ -41,12 +42,11 @@ public final class RollingBenchmark {
         try (RollingCluster cluster = new RollingCluster(options)) {
             cluster.connect();
             for (RollingClient.Kind kind : options.callers()) {
-                steady(cluster, kind, false);
+                steady(cluster, kind);
                 restarts(cluster, kind);
                 if (options.kills() > 0) {
-                    kills(cluster, kind, false);
-                    steady(cluster, kind, true);
-                    kills(cluster, kind, true);
+                    kills(cluster, kind, "GET");
+                    kills(cluster, kind, "POST");
                 }
             }
         }
@@ -54,55 +54,55 @@ public final class RollingBenchmark {
     }
 
     /** Runs twice, since the first calls of a process are slow until the code is compiled. */
-    private void steady(RollingCluster cluster, RollingClient.Kind kind, boolean retry) throws InterruptedException {
+    private void steady(RollingCluster cluster, RollingClient.Kind kind) throws InterruptedException {
         for (String phase : List.of(".warm-up", ".steady")) {
-            begin(cluster, kind, "GET", retry);
+            begin(cluster, kind, "GET");
             TimeUnit.SECONDS.sleep(options.steadySeconds());
-            print(kind.title() + phase + (retry ? "-with-retry" : ""), end(cluster, retry));
+            print(kind.title() + phase, end(cluster));
         }
     }
 
     /**
      * Restarts one server after the other, each after the previous one has been discovered again. Uses POST requests, which neither
-     * the HTTP client of the JDK nor Spring Cloud retries if a connection turns out to be closed.
+     * the HTTP client of the JDK nor the load balancer retries if a connection turns out to be closed.
      */
     private void restarts(RollingCluster cluster, RollingClient.Kind kind) throws IOException, InterruptedException {
-        begin(cluster, kind, "POST", false);
+        begin(cluster, kind, "POST");
         for (int i = 0; i < options.restarts(); i++) {
             int server = i % options.servers();
             TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
-            cluster.ask(false, "reset-changes");
+            cluster.ask("reset-changes");
             cluster.terminate(server);
-            cluster.ask(false, "await-removed " + cluster.instance(server));
+            cluster.ask("await-removed " + cluster.instance(server));
             cluster.restart(server);
-            cluster.ask(false, "await-added " + cluster.instance(server));
+            cluster.ask("await-added " + cluster.instance(server));
         }
         TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
-        RollingResult result = end(cluster, false);
+        RollingResult result = end(cluster);
         if (options.restarts() > 0) {
             print(kind.title() + ".restart", result);
             report.result(kind.title() + ".restart", result.failures().size());
         }
     }
 
-    private void kills(RollingCluster cluster, RollingClient.Kind kind, boolean retry)
+    private void kills(RollingCluster cluster, RollingClient.Kind kind, String method)
             throws IOException, InterruptedException {
-        String name = kind.title() + (retry ? ".retry" : ".kill");
+        String name = kind.title() + ".kill." + method.toLowerCase(Locale.ROOT);
         long failed = 0;
         long late = 0;
         for (int i = 0; i < options.kills(); i++) {
             int server = i % options.servers();
-            begin(cluster, kind, "GET", retry);
+            begin(cluster, kind, method);
             TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
-            cluster.ask(retry, "reset-changes");
+            cluster.ask("reset-changes");
             long killed = System.nanoTime();
             cluster.kill(server);
-            long gone = Long.parseLong(cluster.ask(retry, "await-removed " + cluster.instance(server)));
+            long gone = Long.parseLong(cluster.ask("await-removed " + cluster.instance(server)));
             TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
             cluster.restart(server);
-            cluster.ask(retry, "await-added " + cluster.instance(server));
+            cluster.ask("await-added " + cluster.instance(server));
             TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
-            RollingResult result = end(cluster, retry);
+            RollingResult result = end(cluster);
             print(name, result);
             report.line(name + ".detected", "%.2f s after the kill", (gone - killed) / NANOS_PER_SECOND);
             result.failures().stream()
@@ -122,19 +122,16 @@ public final class RollingBenchmark {
             failed += result.failures().size();
             late += result.begunAfter(gone);
         }
-        if (retry) {
-            report.result(name, (double) failed);
-        } else {
-            report.result(name + ".after-detection", (double) late);
-        }
+        report.result(name, (double) failed);
+        report.result(name + ".after-detection", (double) late);
     }
 
-    private void begin(RollingCluster cluster, RollingClient.Kind kind, String method, boolean retry) {
-        cluster.ask(retry, "begin " + kind.title() + " " + method + " " + options.rate());
+    private void begin(RollingCluster cluster, RollingClient.Kind kind, String method) {
+        cluster.ask("begin " + kind.title() + " " + method + " " + options.rate());
     }
 
-    private static RollingResult end(RollingCluster cluster, boolean retry) {
-        return RollingResult.parse(cluster.ask(retry, "end"));
+    private static RollingResult end(RollingCluster cluster) {
+        return RollingResult.parse(cluster.ask("end"));
     }
 
     private void print(String name, RollingResult result) {

@@ -53,14 +53,13 @@ public final class RollingCaller implements Answers.Answerer {
         };
     }
 
-    /** Starts the application. Parameters: index, secret, whether to retry, seed node. Returns the address of the node. */
+    /** Starts the application. Parameter: secret. Returns the address of the node. */
     private String open(List<String> words) {
         ConfigurableApplicationContext opened = new SpringApplicationBuilder(RollingClient.Application.class)
                 .web(WebApplicationType.NONE)
                 .bannerMode(Banner.Mode.OFF)
                 .run(
-                        "--spring.application.name=caller-" + words.get(0),
-                        "--spring.cloud.loadbalancer.retry.enabled=" + words.get(2),
+                        "--spring.application.name=caller",
                         "--spring.http.clients.imperative.factory=jdk",
                         "--spring.http.clients.connect-timeout=" + RollingClient.CONNECT_TIMEOUT,
                         "--spring.http.clients.read-timeout=" + RollingClient.READ_TIMEOUT,
@@ -71,8 +70,7 @@ public final class RollingCaller implements Answers.Answerer {
                         "--corrosion.node.data-directory=" + directory.resolve("data"),
                         "--corrosion.cluster.host=127.0.0.1",
                         "--corrosion.cluster.port=0",
-                        "--corrosion.cluster.bootstrap=" + words.get(3),
-                        "--corrosion.security.secret=" + words.get(1),
+                        "--corrosion.security.secret=" + words.get(0),
                         "--corrosion.discovery.register=false");
         context = opened;
         client = new RollingClient(opened);

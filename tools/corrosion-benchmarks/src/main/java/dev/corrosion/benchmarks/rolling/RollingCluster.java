@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** Server processes and client processes, one without and one with retries. Closing the cluster ends them. */
+/** Server processes and a client process. Closing the cluster ends them. */
 final class RollingCluster extends ProcessGroup {
 
     private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -16,9 +18,9 @@ final class RollingCluster extends ProcessGroup {
     private record Place(int port, String instance) {}
 
     private final RollingOptions options;
-    private final List<NodeProcess> callers = new ArrayList<>();
     private final List<NodeProcess> servers = new ArrayList<>();
     private final List<Place> places = new ArrayList<>();
+    private @Nullable NodeProcess caller;
     private String bootstrap = "";
 
     RollingCluster(RollingOptions options) throws IOException {
@@ -26,25 +28,15 @@ final class RollingCluster extends ProcessGroup {
         this.options = options;
     }
 
-    /** Starts the processes and waits until the clients know all servers. */
+    /** Starts the processes and waits until the client knows all servers. */
     void connect() throws IOException {
-        openCaller(false);
-        if (options.kills() > 0) {
-            openCaller(true);
-        }
+        caller = process("caller", 0, RollingCaller.COMMAND);
+        bootstrap = ask("open " + secret());
         for (int i = 0; i < options.servers(); i++) {
             servers.add(process("server-" + i, i, RollingServer.COMMAND));
             places.add(openServer(i, 0));
         }
-        callers.forEach(caller -> caller.ask("await-instances " + options.servers(), PATIENCE));
-    }
-
-    private void openCaller(boolean retry) throws IOException {
-        int index = callers.size();
-        callers.add(process("caller-" + index, index, RollingCaller.COMMAND));
-        String address =
-                callers.get(index).ask(String.join(" ", "open", "" + index, secret(), "" + retry, bootstrap), PATIENCE);
-        bootstrap = bootstrap.isEmpty() ? address : bootstrap;
+        ask("await-instances " + options.servers());
     }
 
     private NodeProcess process(String name, int index, String command) throws IOException {
@@ -60,13 +52,9 @@ final class RollingCluster extends ProcessGroup {
         return new Place(Integer.parseInt(answer[1]), answer[2]);
     }
 
-    /** Returns the client process with or without retries. */
-    NodeProcess caller(boolean retry) {
-        return callers.get(retry ? 1 : 0);
-    }
-
-    String ask(boolean retry, String question) {
-        return caller(retry).ask(question, PATIENCE);
+    /** Sends a request to the client process. */
+    String ask(String question) {
+        return Objects.requireNonNull(caller).ask(question, PATIENCE);
     }
 
     String instance(int server) {

@@ -12,7 +12,7 @@ import java.util.Locale;
  * @param rate calls per second
  * @param servers number of server processes
  * @param restarts number of servers that are stopped with SIGTERM and restarted, one after the other, for each type of client
- * @param kills number of servers that are killed and restarted, for each type of client, without and with retries
+ * @param kills number of servers that are killed and restarted, for each type of client, with GET and with POST
  * @param steadySeconds duration of the calls before the first restart
  * @param jvm JVM options of the processes
  */
@@ -43,10 +43,9 @@ public record RollingOptions(
               --jvm OPTIONS    JVM options of the processes, separated by spaces (default %s)
 
             Servers respond after 20 ms. restart: number of POST requests that failed while servers were restarted one after
-            the other. All other requests are GET. kill.after-detection: number of calls that failed although they were started
-            after the client's DiscoveryClient had removed the killed instance. retry: number of calls that failed while a server
-            was killed, with spring.cloud.loadbalancer.retry.enabled=true. Latencies are those of successful calls, measured from
-            their scheduled time.
+            the other. kill.get, kill.post: number of calls that failed while a server was killed. after-detection: number of those
+            that were started after the client's DiscoveryClient had removed the killed instance. Latencies are those of successful
+            calls, measured from their scheduled time.
             """,
             RollingClient.Kind.names(),
             DEFAULTS.rate,
