@@ -52,11 +52,6 @@
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-openfeign</artifactId>
     </dependency>
-    <!-- enables OpenFeign to retry failed calls with another instance -->
-    <dependency>
-      <groupId>org.springframework.retry</groupId>
-      <artifactId>spring-retry</artifactId>
-    </dependency>
     <!-- cache recommended for Spring Cloud LoadBalancer in production -->
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>

@@ -16,13 +16,6 @@ spring:
       server:
         webflux:
           enabled: false # enabled in the profile gateway
-    loadbalancer:
-      retry:
-        enabled: true # retry failed calls with another instance, until a crashed one has been detected
-        retryable-exceptions: # the last one is WebClient's read timeout
-          - java.io.IOException
-          - java.util.concurrent.TimeoutException
-          - io.netty.handler.timeout.ReadTimeoutException
     openfeign:
       client:
         config:
@@ -43,7 +36,7 @@ management:
   endpoints:
     web:
       exposure:
-        include: health,corrosion,metrics
+        include: health,corrosion,loadbalancer,metrics
   endpoint:
     health:
       show-details: always
@@ -61,7 +54,6 @@ spring:
           enabled: true
           default-filters:
             - PreserveHostHeader # the services check it before they hand out their token
-            - Retry=3 # applies to GET requests only by default
           routes:
             - id: orders
               uri: lb://orders

@@ -122,6 +122,14 @@ class GatewayIT {
     }
 
     @Test
+    void tokenIsForLocalHostNamesOnly() throws Exception {
+        for (String path : List.of("/api/read-token", "/plain/api/read-token")) {
+            assertThat(gateway.statusLine(path, "localhost")).contains("200");
+            assertThat(gateway.statusLine(path, "other.example")).contains("403");
+        }
+    }
+
+    @Test
     void lostInstancesFailOnlyCallsWithoutRetryUntilDetected() throws Exception {
         AtomicBoolean go = new AtomicBoolean(true);
         ScheduledExecutorService clock = Executors.newScheduledThreadPool(2);

@@ -237,6 +237,23 @@ class PageBrowserIT {
     }
 
     @Test
+    @Order(8)
+    void callsLeaveSlowInstanceAndComeBack() {
+        String button = "#calls-stock-1 button";
+        await().until(() -> share("stock-1") >= 40);
+
+        tab.click(button);
+        await().until(() -> tab.text(button).equals("Make normal"));
+        await().until(() -> share("stock-2") >= 85);
+        tab.screenshot(TARGET.resolve("page-slow.png"));
+
+        tab.click(button);
+        await().until(() -> tab.text(button).equals("Make slow"));
+        await().until(() -> share("stock-1") >= 40 && share("stock-2") >= 40);
+        assertThat(tab.text("#tally")).endsWith(", 0 failed");
+    }
+
+    @Test
     @Order(9)
     void killedNodeBecomesSuspectThenDown() {
         tab.evaluate("""
