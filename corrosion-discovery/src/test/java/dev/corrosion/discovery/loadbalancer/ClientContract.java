@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.discovery.loadbalancer.Backend.Fault;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -14,6 +17,8 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.http.HttpMethod;
 
 /** What holds for each kind of client, with real connections. */
@@ -53,14 +58,16 @@ abstract class ClientContract {
     /** Makes calls one after the other, each with a path of its own. */
     List<String> calls(HttpMethod method, int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> {
-                    try {
-                        return exchange(method, "/c" + i, method.equals(HttpMethod.POST) ? "tea" : null);
-                    } catch (Exception e) {
-                        return FAILED;
-                    }
-                })
+                .mapToObj(i -> attempt(method, "/c" + i, method.equals(HttpMethod.POST) ? "tea" : ""))
                 .toList();
+    }
+
+    private String attempt(HttpMethod method, String path, String body) {
+        try {
+            return exchange(method, path, body.isEmpty() ? null : body);
+        } catch (Exception e) {
+            return FAILED;
+        }
     }
 
     @Test
@@ -86,6 +93,30 @@ abstract class ClientContract {
         assertThat(Stream.concat(bad.requests.stream(), good.requests.stream()))
                 .hasSize(6)
                 .doesNotHaveDuplicates();
+    }
+
+    /** HttpURLConnection repeats a POST without a body by itself, and then reports that its connection was refused. */
+    @ParameterizedTest
+    @ValueSource(strings = {"tea", ""})
+    void doesNotMovePostWhoseInstanceDiesAfterReadingIt(String body) throws Exception {
+        ServerSocket dying = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        FutureTask<Integer> read = new FutureTask<>(() -> {
+            try (Socket connection = dying.accept();
+                    dying) {
+                return connection.getInputStream().read(new byte[10_000]);
+            }
+        });
+        new Thread(read).start();
+        caller().register(service, dying.getLocalPort(), good.port());
+
+        int failed = 0;
+        for (int i = 0; i < 2; i++) {
+            failed += attempt(HttpMethod.POST, "/c" + i, body).equals(FAILED) ? 1 : 0;
+        }
+
+        assertThat(read.get()).isPositive();
+        assertThat(failed).isOne();
+        assertThat(good.requests).hasSize(1);
     }
 
     @Test

@@ -253,6 +253,9 @@ class ClientsTests {
 
         @PostMapping("/{path}")
         String post(@PathVariable String path, @RequestBody String body);
+
+        @PostMapping("/{path}")
+        String post(@PathVariable String path);
     }
 
     @Nested
@@ -266,7 +269,11 @@ class ClientsTests {
         @Override
         String exchange(HttpMethod method, String path, String body) {
             orders = orders == null ? builder().build() : orders;
-            return body == null ? orders.get(path.substring(1)) : orders.post(path.substring(1), body);
+            String name = path.substring(1);
+            if (method.equals(HttpMethod.GET)) {
+                return orders.get(name);
+            }
+            return body == null ? orders.post(name) : orders.post(name, body);
         }
 
         @Test

@@ -30,6 +30,9 @@ public final class RollingBenchmark {
     private final RollingOptions options;
     private final Report report;
 
+    /** Servers are stopped in turn, since one that has just started does not get its full share of calls yet. */
+    private int stopped;
+
     public RollingBenchmark(RollingOptions options, Report report) {
         this.options = options;
         this.report = report;
@@ -69,7 +72,7 @@ public final class RollingBenchmark {
     private void restarts(RollingCluster cluster, RollingClient.Kind kind) throws IOException, InterruptedException {
         begin(cluster, kind, "POST");
         for (int i = 0; i < options.restarts(); i++) {
-            int server = i % options.servers();
+            int server = stopped++ % options.servers();
             TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
             cluster.ask("reset-changes");
             cluster.terminate(server);
@@ -91,7 +94,7 @@ public final class RollingBenchmark {
         long failed = 0;
         long late = 0;
         for (int i = 0; i < options.kills(); i++) {
-            int server = i % options.servers();
+            int server = stopped++ % options.servers();
             begin(cluster, kind, method);
             TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
             cluster.ask("reset-changes");
