@@ -75,7 +75,8 @@ final class Examples {
                 DocumentBuilderFactory.newInstance()
                         .newDocumentBuilder()
                         .parse(new InputSource(new StringReader(text)));
-            case "json" -> text.lines().forEach(JsonMapper.shared()::readTree);
+            case "json" ->
+                JsonMapper.shared().readerFor(Object.class).readValues(text).readAll();
             case "sql" -> sql(text);
             case "sh" -> COMMAND.matcher(text).results().forEach(command -> command(command.group(1)));
             case "java",
