@@ -5,11 +5,11 @@ import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.scheduler.Scheduler;
 
 /** One driver call with a timeout, which another thread may cancel. Neither affects the call after it. Used once. */
 final class CancellableCall {
@@ -26,14 +26,14 @@ final class CancellableCall {
     private static final long REPEAT_MILLIS = 10;
 
     private final ConnectionInterrupter<SQLException> interrupter = new ConnectionInterrupter<>();
-    private final ScheduledExecutorService timer;
+    private final Scheduler timer;
     private final int timeoutSeconds;
 
     /** Scheduled timeout or repetition; guarded by this. */
-    private @Nullable Future<?> next;
+    private @Nullable Disposable next;
 
     /** @param timeoutSeconds 0 for no timeout */
-    CancellableCall(ScheduledExecutorService timer, int timeoutSeconds) {
+    CancellableCall(Scheduler timer, int timeoutSeconds) {
         this.timer = timer;
         this.timeoutSeconds = timeoutSeconds;
     }
@@ -48,7 +48,7 @@ final class CancellableCall {
     synchronized void end() {
         interrupter.end();
         if (next != null) {
-            next.cancel(false);
+            next.dispose();
         }
     }
 
@@ -60,7 +60,7 @@ final class CancellableCall {
     private synchronized void interrupt(Supplier<SQLException> reason) {
         if (interrupter.interrupt(reason)) {
             if (next != null) {
-                next.cancel(false);
+                next.dispose();
             }
             next = timer.schedule(() -> interrupt(reason), REPEAT_MILLIS, TimeUnit.MILLISECONDS);
         }

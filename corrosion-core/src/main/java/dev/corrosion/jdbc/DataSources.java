@@ -1,18 +1,17 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.DataSourceOptions;
-import dev.corrosion.internal.Threads;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.store.Database;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
+import reactor.core.scheduler.Scheduler;
 
 /** Resources shared by all data sources of a node: the connection limit, the readers and the writer. Thread-safe. */
 public final class DataSources implements AutoCloseable {
@@ -32,7 +31,7 @@ public final class DataSources implements AutoCloseable {
     private final Set<BorrowedWriter> writing = ConcurrentHashMap.newKeySet();
     private final Runnable onRead;
     private final BooleanSupplier urgent;
-    private final ScheduledThreadPoolExecutor timer;
+    private final Scheduler timer = Pool.scheduler("corrosion-jdbc", 1);
     private volatile boolean closed;
 
     /**
@@ -47,10 +46,6 @@ public final class DataSources implements AutoCloseable {
         this.urgent = urgent;
         this.onRead = onRead;
         this.transactions = transactions;
-        // Tasks are only discarded after close(), which has revoked everything.
-        this.timer = new ScheduledThreadPoolExecutor(
-                1, Threads.named("corrosion-jdbc"), new ThreadPoolExecutor.DiscardPolicy());
-        timer.setRemoveOnCancelPolicy(true);
         this.readers = new JdbcReaderPool(() -> database.openReader(JdbcReaderPool.CACHE_KIB), timer);
         database.registerReaders(readers);
     }
@@ -151,6 +146,5 @@ public final class DataSources implements AutoCloseable {
             borrowed.revoke(SqlExceptions::nodeClosed);
         }
         readers.close();
-        timer.shutdownNow();
     }
 }

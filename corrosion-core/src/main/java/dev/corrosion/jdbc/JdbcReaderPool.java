@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,6 +20,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Bounded pool of read-only connections for JDBC. It is separate from the pool of the node, so that results which are
@@ -46,7 +46,7 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
     private static final Duration STOP_STEP = Duration.ofMillis(50);
 
     private final Supplier<Connection> opener;
-    private final ScheduledExecutorService timer;
+    private final Scheduler timer;
     private final ReaderShare.Limit all = new ReaderShare.Limit(MAX_READERS, "of the node");
     private final Semaphore permits = all.permits();
     private final Deque<Connection> idle;
@@ -62,16 +62,12 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
      *
      * @param opener opens a connection; fails with {@link CorrosionException}
      */
-    JdbcReaderPool(Supplier<Connection> opener, ScheduledExecutorService timer) {
+    JdbcReaderPool(Supplier<Connection> opener, Scheduler timer) {
         this(opener, timer, new ConcurrentLinkedDeque<>(), ConcurrentHashMap.newKeySet());
     }
 
     /** Creates a pool whose collections a test can replace, to act at the moment of borrowing and returning. */
-    JdbcReaderPool(
-            Supplier<Connection> opener,
-            ScheduledExecutorService timer,
-            Deque<Connection> idle,
-            Set<BorrowedReader> borrowed) {
+    JdbcReaderPool(Supplier<Connection> opener, Scheduler timer, Deque<Connection> idle, Set<BorrowedReader> borrowed) {
         this.opener = opener;
         this.timer = timer;
         this.idle = idle;
@@ -157,9 +153,8 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
     }
 
     /** Starts to look for idle connections, until none are borrowed. */
-    @SuppressWarnings("FutureReturnValueIgnored") // it cannot fail
     private void scheduleIdleCheck() {
-        if (!borrowed.isEmpty() && checkScheduled.compareAndSet(false, true)) {
+        if (!closed && !borrowed.isEmpty() && checkScheduled.compareAndSet(false, true)) {
             timer.schedule(this::revokeIdle, IDLE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }

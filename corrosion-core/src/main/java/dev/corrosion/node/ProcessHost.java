@@ -3,6 +3,7 @@ package dev.corrosion.node;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Synchronous;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.node.runtime.EventLoop;
@@ -23,8 +24,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -36,6 +35,9 @@ import reactor.core.scheduler.Schedulers;
 public final class ProcessHost implements Host {
 
     private final SecureRandom seeds = new SecureRandom();
+
+    private final Scheduler subscribers =
+            Pool.scheduler("corrosion-subscribers", Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE);
 
     /** Null for QUIC. */
     private final @Nullable TransportFactory transports;
@@ -72,32 +74,18 @@ public final class ProcessHost implements Host {
 
     @Override
     public ExecutorService newExecutor(String name, int threads, int queued) {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                threads,
-                threads,
-                1,
-                TimeUnit.MINUTES,
-                new LinkedBlockingQueue<>(queued),
-                Threads.numbered("corrosion-" + name));
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
+        return new Pool("corrosion-" + name, threads, queued);
     }
 
     @Override
     public Runnable every(String name, Duration interval, Runnable task) {
-        ThreadEventLoop loop = new ThreadEventLoop(name);
-        repeat(loop, interval, task);
-        return loop::close;
-    }
-
-    private static void repeat(ThreadEventLoop loop, Duration interval, Runnable task) {
-        loop.schedule(interval, () -> {
-            try {
-                task.run();
-            } finally {
-                repeat(loop, interval, task);
-            }
-        });
+        Pool pool = new Pool("corrosion-" + name, 1, 1);
+        Scheduler scheduler = pool.asScheduler();
+        scheduler.schedulePeriodically(task, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+        return () -> {
+            scheduler.dispose();
+            Threads.awaitOrInterrupt(pool, 5);
+        };
     }
 
     @Override
@@ -121,7 +109,7 @@ public final class ProcessHost implements Host {
 
     @Override
     public Scheduler subscribers() {
-        return Schedulers.boundedElastic();
+        return subscribers;
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.corrosion.store;
 
-import dev.corrosion.internal.Threads;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.store.MainFile.State;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -9,13 +9,13 @@ import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 
 /**
  * Guard for systems on which locks belong to the process and open files can be deleted. An application that reads or
@@ -65,10 +65,13 @@ final class PosixFileGuard implements FileGuard {
     private final MainFile main;
     private final LinkedFile wal;
     private final LinkedFile walIndex;
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private @Nullable Thread thread;
 
-    /** Guard thread only, as is {@link #foreignLocks}. */
+    /** Held during a check, so that {@link #stop} waits for it. */
+    private final Object checking = new Object();
+
+    private final Disposable.Swap timer = Disposables.swap();
+
+    /** Guarded by {@link #checking}, as is {@link #foreignLocks}. */
     private int checks;
 
     private int foreignLocks;
@@ -101,21 +104,15 @@ final class PosixFileGuard implements FileGuard {
 
     @Override
     public void start(Listener listener) {
-        Thread started = Threads.daemon("corrosion-files", () -> work(listener));
-        thread = started;
-        started.start();
-    }
-
-    private void work(Listener listener) {
-        while (closed.getCount() > 0) {
-            try {
-                if (!closed.await(INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
+        Runnable check = () -> {
+            synchronized (checking) {
+                if (!timer.isDisposed()) {
                     check(listener);
                 }
-            } catch (InterruptedException e) {
-                log.debug("Ignoring an interrupt of the thread that monitors {}, which ends by stop()", file, e);
             }
-        }
+        };
+        timer.update(Pool.scheduler("corrosion-files", 1)
+                .schedulePeriodically(check, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     private void check(Listener listener) {
@@ -296,9 +293,8 @@ final class PosixFileGuard implements FileGuard {
 
     @Override
     public void stop() {
-        closed.countDown();
-        if (thread != null) {
-            Threads.awaitEnd(thread);
+        synchronized (checking) {
+            timer.dispose(); // without an interrupt, which would close the channels
         }
     }
 

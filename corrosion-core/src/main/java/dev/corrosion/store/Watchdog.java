@@ -1,14 +1,18 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.Pool;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Checks everything that has a deadline, when the first deadline is reached. Tasks start and end far more often than
- * they are late, so a task only wakes the thread if it is due before the planned check. Usually it is not, since
+ * they are late, so a task only sets a timer if it is due before the planned check. Usually it is not, since
  * timeouts are similar and later tasks have later deadlines.
  */
 final class Watchdog implements AutoCloseable {
@@ -35,7 +39,7 @@ final class Watchdog implements AutoCloseable {
     }
 
     private final Set<Watched> watched = ConcurrentHashMap.newKeySet();
-    private final Thread thread;
+    private final Scheduler scheduler = Pool.scheduler("corrosion-deadlines", 1);
 
     /** {@link System#nanoTime} of the next check. Written under the lock. */
     private volatile long planned = System.nanoTime() + NEVER;
@@ -43,14 +47,11 @@ final class Watchdog implements AutoCloseable {
     /** Guarded by this. */
     private boolean closed;
 
-    Watchdog() {
-        thread = new Thread(this::work, "corrosion-deadlines");
-        thread.setDaemon(true);
-        thread.start();
-    }
+    /** The planned check. Guarded by this. */
+    private Disposable timer = Disposables.disposed();
 
     void watch(Watched one) {
-        watched.add(one); // before planned is read; the thread does both in the opposite order
+        watched.add(one); // before planned is read; a check does both in the opposite order
         checkWithin(one.untilCheck(System.nanoTime()));
     }
 
@@ -67,47 +68,24 @@ final class Watchdog implements AutoCloseable {
     }
 
     private synchronized void plan(long due) {
-        if (due - planned < 0) {
+        if (!closed && due - planned < 0) {
             planned = due;
-            notifyAll();
+            timer.dispose();
+            timer = scheduler.schedule(this::checkAll, due - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
-    }
-
-    private void work() {
-        while (true) {
-            try {
-                if (!awaitCheck()) {
-                    return;
-                }
-                checkAll();
-            } catch (InterruptedException e) {
-                log.debug("Ignoring an interrupt of the watchdog, which ends by close()", e);
-            }
-        }
-    }
-
-    /** Waits for the next check, and returns false if there is none because the watchdog is closed. */
-    private synchronized boolean awaitCheck() throws InterruptedException {
-        while (!closed) {
-            long now = System.nanoTime();
-            long left = planned - now;
-            if (left <= 0) {
-                planned = now + NEVER;
-                return true;
-            }
-            wait(TimeUnit.NANOSECONDS.toMillis(left) + 1);
-        }
-        return false;
     }
 
     private void checkAll() {
         long now = System.nanoTime();
+        synchronized (this) {
+            planned = now + NEVER;
+        }
         long next = NEVER;
         for (Watched one : watched) {
             try {
                 one.check(now);
                 next = Math.min(next, one.untilCheck(now));
-            } catch (Throwable e) { // an Error must not end the thread either
+            } catch (Throwable e) { // an Error must not end the checks either
                 log.error("Failed to enforce a timeout", e);
                 next = 0;
             }
@@ -120,6 +98,6 @@ final class Watchdog implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        notifyAll();
+        timer.dispose();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.internal.Pool;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -16,18 +17,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.scheduler.Scheduler;
 
 /** Races between borrowing, revoking and closing leave no connection open. */
 class JdbcReaderPoolTest {
 
     private static final DataSourceOptions OPTIONS = DataSourceOptions.defaults();
 
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final Scheduler timer = Pool.scheduler("test", 1);
     private final List<Connection> opened = new ArrayList<>();
     private final String url;
 
@@ -37,7 +37,7 @@ class JdbcReaderPoolTest {
 
     @AfterEach
     void stop() {
-        timer.shutdownNow();
+        timer.dispose();
     }
 
     private Connection open() {

@@ -7,6 +7,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
 import dev.corrosion.discovery.catalog.NodeAvailability;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.sql.MemberQueries;
 import java.time.Clock;
 import java.time.Duration;
@@ -22,7 +23,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Deletes the catalogue rows of nodes that have been absent for a configured time, including the services that they
@@ -99,10 +99,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
         this.reapAfter = reapAfter;
         this.clock = clock;
         this.availableSince = corrosion.unavailable().isEmpty() ? clock.instant() : null;
-        this.timer = Flux.interval(CHECK_INTERVAL)
-                .onBackpressureDrop()
-                .publishOn(Schedulers.boundedElastic(), 1)
-                .subscribe(tick -> checkAndLog());
+        this.timer = Flux.interval(CHECK_INTERVAL, Pool.elastic()).subscribe(tick -> checkAndLog());
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.corrosion.Row;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.LiveStreams;
 import java.util.List;
 import java.util.Map;
@@ -169,7 +170,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
         Flux<Boolean> changes = catalogs.asFlux().map(changed -> true).onBackpressureLatest();
         return liveStreams.untilStop(Flux.combineLatest(results, changes, (rows, changed) -> rows)
                 .onBackpressureLatest()
-                .publishOn(Schedulers.boundedElastic(), 1)
+                .publishOn(Pool.elastic(), 1)
                 .map(this::withoutStopped)
                 .distinctUntilChanged()
                 .map(CorrosionDiscovery::parse)
@@ -181,7 +182,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
      * when the application starts to stop. A slow subscriber gets several changes combined into one event.
      */
     public Flux<ServiceChangedEvent> changes() {
-        Flux<InstanceIndex> fromNothing = snapshots(Schedulers.boundedElastic()).startWith(InstanceIndex.EMPTY);
+        Flux<InstanceIndex> fromNothing = snapshots(Pool.elastic()).startWith(InstanceIndex.EMPTY);
         return liveStreams.untilStop(steps(fromNothing, InstanceIndex.EMPTY).concatMapIterable(CatalogChange::changes));
     }
 
@@ -192,7 +193,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
      * subscriber skips to the latest state.
      */
     public Flux<Map<String, CatalogService>> catalogs() {
-        return snapshots(Schedulers.boundedElastic()).map(InstanceIndex::services);
+        return snapshots(Pool.elastic()).map(InstanceIndex::services);
     }
 
     /**
@@ -284,8 +285,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
     }
 
     private Flux<List<ServiceInstance>> watchCatalog(Function<InstanceIndex, List<ServiceInstance>> selector) {
-        return liveStreams.untilStop(
-                snapshots(Schedulers.boundedElastic()).map(selector).distinctUntilChanged());
+        return liveStreams.untilStop(snapshots(Pool.elastic()).map(selector).distinctUntilChanged());
     }
 
     private Listening startListener(

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.Internal;
+import dev.corrosion.internal.Pool;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -11,7 +12,6 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 import reactor.core.Disposable;
 import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Publishes changes of the catalogue as application events: a {@link ServiceChangedEvent} for each changed service,
@@ -24,11 +24,6 @@ import reactor.core.scheduler.Schedulers;
  */
 @Internal
 public final class DiscoveryEventPublisher implements SmartLifecycle {
-
-    /** Capacity for tasks of the single subscription, which has one at a time. */
-    private static final int QUEUE_CAPACITY = 16;
-
-    private static final int IDLE_SECONDS = 60;
 
     private static final Logger log = LoggerFactory.getLogger(DiscoveryEventPublisher.class);
 
@@ -59,8 +54,7 @@ public final class DiscoveryEventPublisher implements SmartLifecycle {
         if (!isRunning()) {
             // A scheduler whose threads may block: listeners do, such as Spring Cloud Gateway when it reloads its
             // routes.
-            Scheduler scheduler =
-                    Schedulers.newBoundedElastic(1, QUEUE_CAPACITY, "corrosion-discovery", IDLE_SECONDS, true);
+            Scheduler scheduler = Pool.scheduler("corrosion-discovery", 1);
             eventScheduler = scheduler;
             subscription = discovery.changesSince(published, scheduler).subscribe(this::publish);
             if (!registers) {

@@ -40,7 +40,7 @@ public interface Host {
     ExecutorService newExecutor(String name, int threads, int queued);
 
     /**
-     * Runs a task periodically on its own thread.
+     * Runs a task periodically; it may block.
      *
      * @param name purpose, used in thread names
      * @return stops the task

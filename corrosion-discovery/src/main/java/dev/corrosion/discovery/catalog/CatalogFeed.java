@@ -5,6 +5,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.sql.MemberQueries;
 import java.time.Duration;
 import java.util.Arrays;
@@ -17,7 +18,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /**
@@ -103,7 +103,7 @@ final class CatalogFeed {
                 .retryWhen(Retry.backoff(Long.MAX_VALUE, MIN_RETRY_DELAY)
                         .maxBackoff(MAX_RETRY_DELAY)
                         .transientErrors(true)
-                        .scheduler(Schedulers.boundedElastic()) // a retry reads the database
+                        .scheduler(Pool.elastic()) // a retry reads the database
                         .doBeforeRetry(retry -> onFailure.accept(retry.failure())));
     }
 

@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,6 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * The catalogue in memory. It is read once and then updated by subscriptions. If these fail, the last snapshot is kept and they
@@ -167,8 +167,8 @@ public final class LiveCatalog implements AutoCloseable {
     /** Completes on a thread that may block when the listeners have a snapshot. Fails with the reason after 10 s. */
     public Mono<Void> whenLoaded() {
         return loaded.asMono()
-                .timeout(LOAD_TIMEOUT, Mono.error(this::notLoaded))
-                .publishOn(Schedulers.boundedElastic());
+                .timeout(LOAD_TIMEOUT, Mono.error(this::notLoaded), Pool.elastic())
+                .publishOn(Pool.elastic());
     }
 
     /** Returns the exception for a lookup that cannot wait for the first snapshot. */
@@ -259,7 +259,7 @@ public final class LiveCatalog implements AutoCloseable {
             if (behind.add(listener)) {
                 log.error(
                         "Failed to pass on a change of the service catalogue; retrying in {}", LISTENER_RETRY_DELAY, e);
-                Mono.delay(LISTENER_RETRY_DELAY, Schedulers.boundedElastic()).subscribe(tick -> tellAgain(listener));
+                Mono.delay(LISTENER_RETRY_DELAY, Pool.elastic()).subscribe(tick -> tellAgain(listener));
             }
         }
     }

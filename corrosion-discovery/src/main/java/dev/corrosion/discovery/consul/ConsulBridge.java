@@ -8,6 +8,7 @@ import dev.corrosion.discovery.foreign.CheckStatus;
 import dev.corrosion.discovery.foreign.ForeignMirror;
 import dev.corrosion.discovery.foreign.ForeignService;
 import dev.corrosion.discovery.foreign.ServiceCheck;
+import dev.corrosion.internal.Pool;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -29,7 +30,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Copies the services of a Consul agent and their checks into the catalogue, as instances of this node. So applications
@@ -93,7 +93,7 @@ public final class ConsulBridge implements SmartLifecycle {
         if (timer == null) {
             timer = Flux.interval(Duration.ZERO, settings.interval())
                     .onBackpressureDrop()
-                    .publishOn(Schedulers.boundedElastic(), 1)
+                    .publishOn(Pool.elastic(), 1)
                     .subscribe(tick -> copyAndLog());
         }
     }

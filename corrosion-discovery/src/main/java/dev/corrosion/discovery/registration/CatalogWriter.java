@@ -14,6 +14,7 @@ import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.internal.AddressText;
 import dev.corrosion.internal.ClusterExit;
+import dev.corrosion.internal.Pool;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -31,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.json.JsonWriter;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Writes the rows of this application to the tables {@code services} and {@code machines}. Rows that are already up to date
@@ -263,7 +263,7 @@ final class CatalogWriter {
      * agent, also after each new connection, and periodically for changes made just before the agent began to report them.
      */
     Flux<?> changes() {
-        Flux<?> interfaces = Flux.interval(ADDRESS_CHECK_INTERVAL, Schedulers.boundedElastic())
+        Flux<?> interfaces = Flux.interval(ADDRESS_CHECK_INTERVAL, Pool.elastic())
                 .map(tick -> HostAddresses.machineAddresses())
                 .distinctUntilChanged();
         if (client != null) {
@@ -272,7 +272,7 @@ final class CatalogWriter {
                     client.updates("services").filter(this::concernsOwnRow),
                     client.connections().switchMap(agent -> nodeAddresses(agent.toString())),
                     interfaces,
-                    Flux.interval(CLIENT_CHECK_INTERVAL));
+                    Flux.interval(CLIENT_CHECK_INTERVAL, Pool.elastic()));
         }
         // A node that is opened again emits its members, and may have another ID.
         Flux<List<Row>> ofNode = Flux.defer(corrosion::members)

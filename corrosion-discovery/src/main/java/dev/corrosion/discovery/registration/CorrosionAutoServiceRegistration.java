@@ -4,6 +4,7 @@ import dev.corrosion.Internal;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.ServiceStatus;
 import dev.corrosion.discovery.registration.CatalogWriter.DeregistrationResult;
+import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,6 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
 import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Registers this application as soon as it is ready for traffic, and deregisters it at the start of the shutdown,
@@ -194,8 +194,7 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
                 log.warn("Failed to register {}; retrying every {}", registration, RegistrationRules.RETRY_DELAY, e);
                 failing = true;
             }
-            Mono.delay(RegistrationRules.RETRY_DELAY, Schedulers.boundedElastic())
-                    .subscribe(tick -> update());
+            Mono.delay(RegistrationRules.RETRY_DELAY, Pool.elastic()).subscribe(tick -> update());
         }
     }
 
@@ -276,8 +275,7 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
                 log.warn("Failed to deregister {}; retrying every {}", registration, RegistrationRules.RETRY_DELAY, e);
                 failing = true;
             }
-            Mono.delay(RegistrationRules.RETRY_DELAY, Schedulers.boundedElastic())
-                    .subscribe(tick -> removeRowsAgain(timeout));
+            Mono.delay(RegistrationRules.RETRY_DELAY, Pool.elastic()).subscribe(tick -> removeRowsAgain(timeout));
         }
     }
 

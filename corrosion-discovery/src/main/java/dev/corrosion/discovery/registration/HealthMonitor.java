@@ -1,7 +1,7 @@
 package dev.corrosion.discovery.registration;
 
 import dev.corrosion.discovery.ServiceStatus;
-import dev.corrosion.internal.Threads;
+import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,8 +9,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,6 +17,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Checks the health of the application periodically and reports it to a listener. A separate thread reports DOWN if a
@@ -107,8 +108,8 @@ final class HealthMonitor {
 
     private final class Session {
 
-        private final ScheduledThreadPoolExecutor threads =
-                new ScheduledThreadPoolExecutor(THREADS, Threads.named("corrosion-health"));
+        private final Scheduler threads = Pool.scheduler("corrosion-health", THREADS);
+        private final Disposable.Composite timers = Disposables.composite();
 
         /** Futures to complete with the result of the next check. */
         private final Queue<CompletableFuture<HealthReport>> pendingResults = new ConcurrentLinkedQueue<>();
@@ -128,12 +129,11 @@ final class HealthMonitor {
 
         private volatile boolean ended;
 
-        @SuppressWarnings("FutureReturnValueIgnored") // neither task throws
         Session() {
             long delay = interval.toNanos();
-            threads.scheduleWithFixedDelay(this::runCheck, delay, delay, TimeUnit.NANOSECONDS);
+            timers.add(threads.schedulePeriodically(this::runCheck, delay, delay, TimeUnit.NANOSECONDS));
             long precision = Math.min(delay, TIMEOUT_PRECISION.toNanos());
-            threads.scheduleWithFixedDelay(this::reportOverdue, precision, precision, TimeUnit.NANOSECONDS);
+            timers.add(threads.schedulePeriodically(this::reportOverdue, precision, precision, TimeUnit.NANOSECONDS));
         }
 
         private void scheduleCheck() {
@@ -143,10 +143,8 @@ final class HealthMonitor {
         }
 
         private void execute(Runnable task) {
-            try {
-                threads.execute(task);
-            } catch (RejectedExecutionException e) {
-                log.trace("Health check not scheduled: already stopped", e);
+            if (!ended) {
+                threads.schedule(task);
             }
         }
 
@@ -173,7 +171,7 @@ final class HealthMonitor {
          */
         private void end() {
             ended = true;
-            threads.shutdown();
+            timers.dispose();
         }
 
         private HealthReport callHealthCheck() {

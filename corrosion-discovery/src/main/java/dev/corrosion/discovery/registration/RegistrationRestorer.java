@@ -1,11 +1,11 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /** Watches the rows of this node, and lets the registry restore them after others deleted or changed them. */
@@ -25,13 +25,13 @@ final class RegistrationRestorer {
     static Disposable start(CorrosionServiceRegistry registry) {
         return registry.rowChanges()
                 .onBackpressureLatest()
-                .publishOn(Schedulers.boundedElastic(), 1)
+                .publishOn(Pool.elastic(), 1)
                 .doOnNext(rows -> registry.restoreRows())
                 .concatMap(rows -> pause(registry.size()), 0)
                 .retryWhen(Retry.backoff(Long.MAX_VALUE, MIN_RETRY_DELAY)
                         .maxBackoff(MAX_RETRY_DELAY)
                         .transientErrors(true)
-                        .scheduler(Schedulers.boundedElastic()) // a retry reads the database
+                        .scheduler(Pool.elastic()) // a retry reads the database
                         .doBeforeRetry(RegistrationRestorer::logFailure))
                 .subscribe();
     }

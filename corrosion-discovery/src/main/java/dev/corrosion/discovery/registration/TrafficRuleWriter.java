@@ -12,6 +12,7 @@ import dev.corrosion.client.traffic.TrafficRule;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.DaemonThreads;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.sql.MemberQueries;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +85,8 @@ public final class TrafficRuleWriter implements AutoCloseable {
         this.corrosion = corrosion;
         tasks.add(updates(TrafficRule.TABLE)
                 .subscribe(update -> changed(isOwn(update) ? Cause.OWN_RULE : Cause.OWN_INSTANCES)));
-        tasks.add(Flux.interval(Duration.ZERO, INTERVAL).subscribe(tick -> changed(Cause.OWN_INSTANCES)));
+        tasks.add(
+                Flux.interval(Duration.ZERO, INTERVAL, Pool.elastic()).subscribe(tick -> changed(Cause.OWN_INSTANCES)));
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
@@ -87,6 +88,26 @@ class RealClusterTests {
                                 .status()
                                 .address()
                                 .getPort();
+    }
+
+    @Test
+    void addsFewThreadsToAnApplicationAndEndsThemWithIt() {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        Supplier<List<String>> added = () -> Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !before.contains(thread))
+                .map(Thread::getName)
+                .filter(name -> name.matches("(corrosion|boundedElastic|parallel).*"))
+                .toList();
+        ConfigurableApplicationContext application = run("alone", WebApplicationType.SERVLET);
+        DiscoveryClient discovery = application.getBean(DiscoveryClient.class);
+        await().untilAsserted(() -> assertThat(discovery.getInstances("orders")).hasSize(1));
+
+        await().untilAsserted(() -> assertThat(added.get()).hasSizeBetween(1, 12));
+
+        application.close();
+        // Other tests may still use the threads that the whole process shares.
+        await().untilAsserted(
+                        () -> assertThat(added.get()).noneMatch(name -> name.matches("corrosion(?!-idle|-timer).*")));
     }
 
     @Test

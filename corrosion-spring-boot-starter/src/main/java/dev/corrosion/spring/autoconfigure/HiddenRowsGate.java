@@ -2,6 +2,7 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.SyncState;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
 import java.time.Duration;
@@ -21,7 +22,6 @@ import org.springframework.core.Ordered;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Keeps an application from accepting traffic while one of its nodes is {@link SyncState.Phase#UNFIT}, which stops a rollout. As the
@@ -69,8 +69,8 @@ final class HiddenRowsGate implements ApplicationRunner, ApplicationListener<Con
         }
         following.update(fits.skipWhile(fit -> fit)
                 .switchMap(fit -> fit
-                        ? Flux.just(true).publishOn(Schedulers.boundedElastic())
-                        : Flux.interval(Duration.ZERO, RECHECK, Schedulers.boundedElastic())
+                        ? Flux.just(true).publishOn(Pool.elastic())
+                        : Flux.interval(Duration.ZERO, RECHECK, Pool.elastic())
                                 .onBackpressureDrop()
                                 .map(tick -> false))
                 .subscribe(this::follow, e -> log.debug("The state of the node has ended", e)));

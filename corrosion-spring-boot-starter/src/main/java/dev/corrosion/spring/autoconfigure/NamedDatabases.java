@@ -5,6 +5,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.internal.OpeningException;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.named.DatabaseLayout;
 import dev.corrosion.named.NamedDatabase;
 import dev.corrosion.named.NamedDatabaseException;
@@ -29,7 +30,6 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
-import reactor.core.scheduler.Schedulers;
 
 /** Owns the nodes of the named databases, or the client of one. They start after the global node, and stop before it. */
 final class NamedDatabases implements SmartLifecycle, AutoCloseable {
@@ -74,7 +74,7 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
                         named.forget(),
                         readiness.timeout(),
                         failsAlone,
-                        Schedulers.boundedElastic(),
+                        Pool.elastic(),
                         new SecureRandom());
                 Supplier<Corrosion> open = () -> {
                     CorrosionOptions.Builder options =

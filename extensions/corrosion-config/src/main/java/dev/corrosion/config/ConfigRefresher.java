@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.SyncState;
 import dev.corrosion.config.ConfigTable.Entry;
 import dev.corrosion.config.ConfigUpdates.Events;
+import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +31,6 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /**
@@ -103,7 +103,7 @@ final class ConfigRefresher implements SmartLifecycle {
     @Override
     public synchronized void start() {
         if (updates != null && subscription == null) {
-            Scheduler thread = Schedulers.newSingle("corrosion-config", true);
+            Scheduler thread = Pool.scheduler("corrosion-config", 1);
             Disposable.Composite all = Disposables.composite();
             if (followsTable) {
                 selections.forEach(selection -> all.add(follow(selection, thread)));

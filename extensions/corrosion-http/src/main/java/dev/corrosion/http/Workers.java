@@ -1,12 +1,10 @@
 package dev.corrosion.http;
 
+import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Threads;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -26,16 +24,8 @@ final class Workers implements AutoCloseable {
 
     /** @param requests maximum number of concurrent requests. Each has one task in the pool and may leave another one behind */
     Workers(int requests) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                THREADS,
-                THREADS,
-                1,
-                TimeUnit.MINUTES,
-                new LinkedBlockingQueue<>(2 * requests),
-                Threads.numbered("corrosion-http"));
-        pool.allowCoreThreadTimeOut(true);
-        this.executor = pool;
-        this.scheduler = Schedulers.fromExecutor(pool, true);
+        this.executor = new Pool("corrosion-http", THREADS, 2 * requests);
+        this.scheduler = Schedulers.fromExecutor(executor, true);
     }
 
     /** Returns a mono that runs a task when it is subscribed to. The task is skipped if the mono is cancelled before it starts. */

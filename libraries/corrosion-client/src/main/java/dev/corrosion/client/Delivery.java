@@ -1,7 +1,6 @@
 package dev.corrosion.client;
 
-import dev.corrosion.internal.Threads;
-import java.util.concurrent.Executors;
+import dev.corrosion.internal.Pool;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -16,7 +15,7 @@ final class Delivery {
     private static final int PREFETCH = 256;
 
     private final Scheduler scheduler =
-            Schedulers.fromExecutorService(Executors.newCachedThreadPool(Threads.numbered("corrosion-client")));
+            Schedulers.fromExecutorService(new Pool("corrosion-client", Integer.MAX_VALUE, 0));
 
     /** For results that replace each other: the agent keeps the latest one until the subscriber is ready. */
     <T> Flux<T> latest(Flux<T> results) {

@@ -3,7 +3,6 @@ package dev.corrosion.internal;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Creates daemon threads, which do not keep an application from ending, and waits for threads. */
 public final class Threads {
@@ -21,10 +20,14 @@ public final class Threads {
         return task -> daemon(name, task);
     }
 
-    /** Returns a factory of threads whose names end in -1, -2 and so on. */
-    public static ThreadFactory numbered(String name) {
-        AtomicInteger number = new AtomicInteger();
-        return task -> daemon(name + "-" + number.incrementAndGet(), task);
+    /** Returns a factory of threads that serve the whole process, and so inherit nothing from the one that starts them. */
+    static ThreadFactory shared(String name) {
+        return task -> {
+            Thread thread = new Thread(null, task, name, 0, /* inheritThreadLocals= */ false);
+            thread.setDaemon(true);
+            thread.setContextClassLoader(null);
+            return thread;
+        };
     }
 
     /** Waits until the thread has ended. If the caller is interrupted, its interrupt flag is set on return. */

@@ -10,11 +10,14 @@ import dev.corrosion.discovery.autoconfigure.EurekaApiAutoConfiguration;
 import dev.corrosion.discovery.autoconfigure.PrometheusTargetsAutoConfiguration;
 import dev.corrosion.dns.autoconfigure.CorrosionDnsAutoConfiguration;
 import dev.corrosion.http.autoconfigure.CorrosionHttpAutoConfiguration;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.postgres.autoconfigure.CorrosionPostgresAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
@@ -29,6 +32,9 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.event.ContextClosedEvent;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * Runs a node with the HTTP API. Configured like an application with the starter, by {@code corrosion.yaml} in the current
@@ -65,7 +71,6 @@ public class AgentApplication {
     private static final Map<String, Object> DEFAULTS = Map.of(
             "spring.config.name", "corrosion",
             "spring.application.name", DEFAULT_NAME,
-            "spring.main.keep-alive", "true",
             "logging.pattern.console", "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5p %-30.30logger{29} %m%n%wEx",
             "corrosion.http.port", "8788",
             "corrosion.http.limits.max-connections", "10000",
@@ -76,9 +81,20 @@ public class AgentApplication {
 
     private static final String NO_CLIENT = "--corrosion.agent=";
 
-    public static void main(String[] arguments) {
+    public static void main(String[] arguments) throws InterruptedException {
         Heap.guard(System::nanoTime);
-        run(arguments);
+        Schedulers.setFactory(new Schedulers.Factory() {
+            @Override
+            public Scheduler newParallel(int parallelism, ThreadFactory threads) {
+                return Pool.scheduler("corrosion-timeouts", parallelism); // Reactor's would keep a thread for each core
+            }
+        });
+        CountDownLatch closed = new CountDownLatch(1);
+        ConfigurableApplicationContext context = run(arguments);
+        context.addApplicationListener((ContextClosedEvent event) -> closed.countDown());
+        if (!context.isClosed()) {
+            closed.await(); // keeps the JVM alive, for which Spring Boot would start another thread
+        }
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.corrosion.dns.zone.Node;
 import dev.corrosion.dns.zone.Zone;
 import dev.corrosion.dns.zone.ZoneOptions;
 import dev.corrosion.dns.zone.ZoneUpdater;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.StandardJsonParser;
 import java.net.InetAddress;
 import java.time.Clock;
@@ -24,7 +25,6 @@ import org.springframework.boot.json.JsonParseException;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
-import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /** Keeps a zone up to date with the services and nodes of the cluster. */
@@ -59,9 +59,9 @@ public final class CatalogFollower implements AutoCloseable {
                 "nodes",
                 Flux.defer(() -> NodeRows.live(corrosion))
                         .delaySubscription(discovery.catalogs())
-                        .publishOn(Schedulers.boundedElastic(), 1)
+                        .publishOn(Pool.elastic(), 1)
                         .doOnNext(this::updateNodes));
-        subscriptions.add(Flux.interval(HOST_INTERVAL, Schedulers.boundedElastic())
+        subscriptions.add(Flux.interval(HOST_INTERVAL, Pool.elastic())
                 .onBackpressureDrop()
                 .subscribe(tick -> hosts.refresh(updater.hostNames())));
     }

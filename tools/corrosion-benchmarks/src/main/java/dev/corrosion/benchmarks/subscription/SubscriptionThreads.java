@@ -1,6 +1,7 @@
 package dev.corrosion.benchmarks.subscription;
 
 import com.sun.management.ThreadMXBean;
+import dev.corrosion.internal.Pool;
 import java.lang.management.ManagementFactory;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ final class SubscriptionThreads {
         /** The calling thread. */
         CALLER,
         WRITER,
+        /** The threads of all pools. In this benchmark, they maintain the results and call the subscribers. */
         SUBSCRIPTIONS,
         OTHERS;
 
@@ -53,6 +55,6 @@ final class SubscriptionThreads {
         if (name.equals("corrosion-writer")) {
             return Group.WRITER;
         }
-        return name.startsWith("corrosion-subscriptions") ? Group.SUBSCRIPTIONS : Group.OTHERS;
+        return name.equals(Pool.IDLE) || name.startsWith("corrosion-subscri") ? Group.SUBSCRIPTIONS : Group.OTHERS;
     }
 }

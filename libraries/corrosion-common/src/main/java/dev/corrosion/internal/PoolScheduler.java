@@ -1,0 +1,130 @@
+package dev.corrosion.internal;
+
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.Exceptions;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * A {@link Pool} as a scheduler of Reactor, or as one of its workers. Disposing of it interrupts its tasks; disposing of a task
+ * does not. A periodic task goes on after a failure, and its period begins when a run has ended.
+ */
+final class PoolScheduler implements Scheduler, Scheduler.Worker {
+
+    /** Only hands tasks to their pools, so none of them can delay another. Its thread ends when nothing is scheduled. */
+    static final ScheduledThreadPoolExecutor TIMER =
+            new ScheduledThreadPoolExecutor(1, Threads.shared("corrosion-timer"));
+
+    static {
+        TIMER.setRemoveOnCancelPolicy(true);
+        TIMER.setKeepAliveTime(Pool.IDLE_SECONDS, TimeUnit.SECONDS);
+        TIMER.allowCoreThreadTimeOut(true);
+    }
+
+    private final Pool pool;
+    private final Disposable.Composite tasks = Disposables.composite();
+
+    PoolScheduler(Pool pool) {
+        this.pool = pool;
+    }
+
+    @Override
+    public Disposable schedule(Runnable task) {
+        return schedule(task, 0, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
+        return schedulePeriodically(task, delay, -1, unit);
+    }
+
+    @Override
+    public Disposable schedulePeriodically(Runnable action, long delay, long period, TimeUnit unit) {
+        Task task = new Task(Schedulers.onSchedule(action), unit.toNanos(period));
+        if (!tasks.add(task)) {
+            throw Exceptions.failWithRejected();
+        }
+        task.runIn(unit.toNanos(delay));
+        return task;
+    }
+
+    @Override
+    public Worker createWorker() {
+        return new PoolScheduler(pool.serial());
+    }
+
+    @Override
+    public void dispose() {
+        tasks.dispose();
+        pool.shutdownNow();
+    }
+
+    @Override
+    public boolean isDisposed() {
+        return tasks.isDisposed();
+    }
+
+    private final class Task implements Runnable, Disposable {
+
+        private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+
+        /** Negative if the task runs once. */
+        private final long periodNanos;
+
+        /** Null when the task is disposed. */
+        private volatile @Nullable Runnable action;
+
+        private @Nullable Future<?> timer;
+
+        Task(Runnable action, long periodNanos) {
+            this.action = action;
+            this.periodNanos = periodNanos;
+        }
+
+        synchronized void runIn(long nanos) {
+            if (action != null && nanos > 0) {
+                timer = TIMER.schedule(() -> pool.execute(this), nanos, TimeUnit.NANOSECONDS);
+            } else if (action != null) {
+                pool.execute(this);
+            }
+        }
+
+        @Override
+        public void run() {
+            Runnable current = action;
+            try {
+                if (current != null) {
+                    Thread.currentThread().setContextClassLoader(loader);
+                    current.run();
+                }
+            } finally {
+                if (periodNanos < 0) {
+                    dispose();
+                } else {
+                    runIn(periodNanos);
+                }
+            }
+        }
+
+        @Override
+        public void dispose() {
+            synchronized (this) {
+                action = null;
+                if (timer != null) {
+                    timer.cancel(false);
+                }
+            }
+            tasks.remove(this);
+        }
+
+        @Override
+        public boolean isDisposed() {
+            return action == null;
+        }
+    }
+}
