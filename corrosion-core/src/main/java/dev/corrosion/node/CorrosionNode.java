@@ -464,7 +464,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Ren
                                     options.application(),
                                     context.clock().instant()));
                             context.schema().set(List.copyOf(schema));
-                            subscriptions.replaced(context.replica().tables().stream()
+                            subscriptions.changed(context.replica().tables().stream()
                                     .map(ReplicatedTable::name)
                                     .collect(Collectors.toSet()));
                         },

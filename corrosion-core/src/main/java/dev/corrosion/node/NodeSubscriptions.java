@@ -39,7 +39,6 @@ final class NodeSubscriptions {
         int queued = Subscriptions.Setting.maxQueued(options.subscriptions());
         return new Subscriptions(new Subscriptions.Setting(
                 database,
-                replica::tables,
                 table -> isObserved(table, replica),
                 () -> applied(replica.own(), context.ledger()),
                 host.newExecutor("subscriptions", 1, queued),

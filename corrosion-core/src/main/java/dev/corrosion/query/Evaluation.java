@@ -142,6 +142,22 @@ public final class Evaluation {
         }
     }
 
+    /**
+     * Updates the result without reading, if its plan copies columns.
+     *
+     * @param written all rows that were written since the last call, in order
+     * @return as {@link #update}; null if that must be called instead
+     */
+    public @Nullable List<ResultChange> copy(List<WrittenRow> written) {
+        run.requireFits(bytes);
+        try {
+            List<ResultChange> changes = result instanceof KeyedResult keyed ? keyed.copy(written) : null;
+            return changes == null ? null : counted(changes);
+        } finally {
+            run.meter().close();
+        }
+    }
+
     /** Adds changes to the size of the result, which can outgrow its limit in small steps. */
     private List<ResultChange> counted(List<ResultChange> changes) {
         long sum = bytes;

@@ -108,11 +108,6 @@ public final class QueryEngine {
         return analyze(connection, query).explain(connection, catalog(connection));
     }
 
-    /** Returns the prepared statements of a connection, for other reads on it. */
-    public PreparedStatements statements(Connection connection) throws SQLException {
-        return statements.of(connection);
-    }
-
     StatementCache statements() {
         return statements;
     }

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the evaluations affected by changed rows without asking each of them. Queries with a condition
@@ -158,25 +159,36 @@ public final class QueryRouter {
     }
 
     /**
-     * Returns whether written rows may affect an evaluation. Reads nothing, and returns true where it would have to.
-     * Changes for which it returns false need not be routed.
+     * Returns the evaluations that written rows affect, if all of them can {@link Evaluation#copy} rows. Reads nothing,
+     * and returns null where it would have to; then the changes must be routed.
      *
      * @param changed the same rows
      */
-    public synchronized boolean mayConcern(List<WrittenRow> rows, ChangedRows changed) {
-        if (schemaVersion == DIFFERENT || everything.isTouchedBy(changed)) {
-            return true;
+    public synchronized @Nullable List<Evaluation> copying(List<WrittenRow> rows, ChangedRows changed) {
+        if (schemaVersion == DIFFERENT && !registrations.isEmpty()) {
+            return null;
         }
+        List<Evaluation> affected = new ArrayList<>();
+        everything.touchedBy(changed, affected::add);
         for (String table : changed.tables()) {
             TableRoutes routes = tables.get(table);
-            if (routes != null && routes.concernOthers(changed)) {
-                return true;
+            if (routes != null) {
+                routes.others(changed, affected::add);
             }
         }
-        return rows.stream().anyMatch(row -> {
+        for (Evaluation evaluation : affected) {
+            if (!(evaluation.plan() instanceof KeyedPlan keyed)
+                    || keyed.copied().isEmpty()) {
+                return null;
+            }
+        }
+        for (WrittenRow row : rows) {
             TableRoutes routes = tables.get(row.table());
-            return routes != null && routes.mayConcern(row);
-        });
+            if (routes != null && routes.mayConcern(row)) {
+                return null;
+            }
+        }
+        return affected;
     }
 
     private void add(Registration registration) {

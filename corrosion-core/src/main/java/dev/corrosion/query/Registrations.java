@@ -23,10 +23,6 @@ final class Registrations {
         }
     }
 
-    boolean isTouchedBy(ChangedRows changed) {
-        return evaluations.keySet().stream().anyMatch(analysis -> changed.touches(analysis.readSet()));
-    }
-
     /** Passes on the evaluations whose queries read something that has changed. */
     void touchedBy(ChangedRows changed, Consumer<Evaluation> consumer) {
         evaluations.forEach((analysis, same) -> {

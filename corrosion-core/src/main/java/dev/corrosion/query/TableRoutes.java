@@ -155,9 +155,9 @@ final class TableRoutes {
         }
     }
 
-    /** Returns whether changes may affect evaluations that are not found by individual rows. */
-    boolean concernOthers(ChangedRows changed) {
-        return others.isTouchedBy(changed);
+    /** Passes on the affected evaluations that are not found by individual rows. */
+    void others(ChangedRows changed, Consumer<Evaluation> consumer) {
+        others.touchedBy(changed, consumer);
     }
 
     /**
@@ -181,17 +181,16 @@ final class TableRoutes {
         if (row.gone() || (row.columns() != null && Collections.disjoint(row.columns(), conditions.keySet()))) {
             return false; // the row was in none of their results, and still is not
         }
-        return indexes.values().stream().anyMatch(index -> mayConcern(row, index));
+        return indexes.values().stream().anyMatch(index -> mayConcern(row, source, index));
     }
 
-    private static boolean mayConcern(WrittenRow row, EqualityIndex index) {
+    private static boolean mayConcern(WrittenRow row, FromTable source, EqualityIndex index) {
         List<@Nullable Object> values = new ArrayList<>(index.columns().size());
         for (String column : index.columns()) {
-            String name = SqlNames.lower(column);
-            if (!row.values().containsKey(name)) {
+            if (source.table().column(column).filter(row::knows).isEmpty()) {
                 return true;
             }
-            values.add(row.values().get(name));
+            values.add(row.values().get(SqlNames.lower(column)));
         }
         return !index.find(values).isEmpty();
     }

@@ -1,5 +1,8 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.plan.Column;
+import dev.corrosion.sql.Affinity;
+import dev.corrosion.sql.SqlNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param key primary key as in {@link ChangedRows}
  * @param columns lower-case names of the changed columns if the row existed before and after; null if it was inserted
  *     or deleted, or they are unknown
- * @param values stored values by lower-case column name; missing ones are unknown
+ * @param values written values by lower-case column name, before the conversion by the affinity of the column; missing
+ *     ones are unknown
  * @param gone whether the row was deleted
  */
 public record WrittenRow(
@@ -20,4 +24,23 @@ public record WrittenRow(
         List<@Nullable Object> key,
         @Nullable Set<String> columns,
         Map<String, @Nullable Object> values,
-        boolean gone) {}
+        boolean gone,
+        @Nullable Cause cause) {
+
+    /** Returns whether the value of a column is known, and is sure to be stored as it is. */
+    boolean knows(Column column) {
+        String name = SqlNames.lower(column.name());
+        Object value = values.get(name);
+        Affinity affinity = column.affinity();
+        if (value instanceof String) {
+            return affinity == Affinity.TEXT || affinity == Affinity.BLOB;
+        }
+        if (value instanceof Long) {
+            return affinity != Affinity.TEXT && affinity != Affinity.REAL;
+        }
+        if (value instanceof Double real) { // SQLite stores NaN as NULL, and may drop the sign of zero
+            return (affinity == Affinity.REAL || affinity == Affinity.BLOB) && Math.abs(real) > 0;
+        }
+        return values.containsKey(name);
+    }
+}

@@ -1,39 +1,67 @@
 package dev.corrosion.subscription;
 
-import dev.corrosion.ActorId;
-import dev.corrosion.crdt.Change;
-import dev.corrosion.ledger.VersionRange;
+import dev.corrosion.crdt.TouchedRow;
+import dev.corrosion.query.Cause;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Content of a commit, as far as subscriptions need it.
- *
- * @param versions newly applied versions
- * @param tables tables changed by them
- * @param whole tables in which any row may have changed, without a version
- * @param changes all changes of the single version; empty if they are not in memory
- */
-public record Commit(
-        Map<ActorId, List<VersionRange>> versions, Set<String> tables, Set<String> whole, List<Change> changes) {
+/** What a commit has written, as far as subscriptions need it. The writer fills it during the transaction. */
+public final class Commit {
 
-    /**
-     * Creates a local version.
-     *
-     * @param changes all its changes, or none
-     */
-    public static Commit local(ActorId self, long version, Set<String> tables, List<Change> changes) {
-        return new Commit(Map.of(self, List.of(new VersionRange(version, version))), tables, Set.of(), changes);
+    /** Rows of one table; beyond, any row of it may have changed. */
+    public static final int MAX_ROWS = 10_000;
+
+    /** Size of the values; those of further rows are read from the database. */
+    private static final int MAX_VALUE_BYTES = 128 << 10;
+
+    final List<TouchedRow> rows = new ArrayList<>();
+
+    /** Tables in which any row may have changed. */
+    final Map<String, @Nullable Cause> whole = new LinkedHashMap<>();
+
+    private final Map<String, Integer> counts = new HashMap<>();
+    private long valueBytes;
+
+    /** Creates a change of whole tables. */
+    public static Commit whole(Set<String> tables, @Nullable Cause cause) {
+        Commit commit = new Commit();
+        tables.forEach(table -> commit.whole.put(table, cause));
+        return commit;
     }
 
-    /** Creates a commit of remote versions, which have hidden visible rows in some tables. */
-    public static Commit applied(Map<ActorId, List<VersionRange>> versions, Set<String> tables, Set<String> hiding) {
-        return new Commit(versions, tables, hiding, List.of());
+    public void add(TouchedRow row) {
+        if (counts.merge(row.table().name(), 1, Integer::sum) > MAX_ROWS) {
+            whole.put(row.table().name(), new Cause(row.actor(), row.version()));
+            return;
+        }
+        long bytes = valueBytes + row.valueBytes();
+        rows.add(bytes > MAX_VALUE_BYTES ? row.withoutValues() : row);
+        valueBytes = bytes > MAX_VALUE_BYTES ? valueBytes : bytes;
     }
 
-    /** Creates a change of whole tables without a version. */
-    public static Commit whole(Set<String> tables) {
-        return new Commit(Map.of(), Set.of(), tables, List.of());
+    /** Returns the number of rows. */
+    public int size() {
+        return rows.size();
+    }
+
+    /** Removes the rows beyond this number, which were rolled back. */
+    public void truncate(int size) {
+        rows.subList(size, rows.size()).clear();
+    }
+
+    long bytes() {
+        return valueBytes + (long) rows.size() * TouchedRow.BYTES;
+    }
+
+    /** Returns all tables that may have changed. */
+    List<String> tables() {
+        List<String> tables = new ArrayList<>(counts.keySet());
+        tables.addAll(whole.keySet());
+        return tables;
     }
 }

@@ -5,10 +5,9 @@ import dev.corrosion.query.ChangedRows;
 import dev.corrosion.query.Evaluation;
 import dev.corrosion.query.QueryRouter;
 import dev.corrosion.query.RoutedChanges;
+import dev.corrosion.query.WrittenRow;
 import dev.corrosion.query.plan.ReadSet;
-import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.DatabaseClosedException;
-import dev.corrosion.store.PreparedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -26,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps queries up to date: reads the changed rows of commits, updates the queries that can follow them, and triggers a
- * new execution of the others ({@link RepeatedExecution}). Runs in steps, each with one snapshot of the database that contains
- * all commits up to it and none after it.
+ * Keeps queries up to date: updates those that can follow the changed rows of commits, and triggers a new execution of
+ * the others ({@link RepeatedExecution}). Runs in steps. A step that has to read has one snapshot of the database, which
+ * contains all commits up to it and none after it.
  */
 final class QueryUpdater {
 
@@ -263,8 +262,11 @@ final class QueryUpdater {
         if (engine.journals().isFull(() -> lane.execute(this::run))) {
             return;
         }
-        boolean concerned = !concernsNobody() && step();
-        if (!concerned) {
+        Step step = new Step();
+        if (!followWithoutReading(step)) {
+            read(step);
+        }
+        if (!step.concerned) {
             engine.pause().accept(REST);
         }
         scheduled.set(false);
@@ -274,35 +276,43 @@ final class QueryUpdater {
     }
 
     /**
-     * Returns whether no query is affected by the new commits, as far as that is known without reading, and discards
-     * them in that case. Most writes affect no subscription, and a snapshot costs far more than this check.
+     * Follows the new commits with the rows that the writer has handed over, and returns whether that was enough. Most
+     * writes affect no query, or only those that copy columns of one table, and a snapshot costs far more than this.
      */
-    private boolean concernsNobody() {
+    private boolean followWithoutReading(Step step) {
         synchronized (arrivals) {
-            if (!arrivals.isEmpty()) {
+            if (!arrivals.isEmpty() || !starting.isEmpty()) {
                 return false;
             }
         }
         ChangeFeed.Batch batch = feed.take();
-        if (!isConcerned(batch)) {
-            return true;
+        List<WrittenRow> rows = batch.rows();
+        ChangedRows changed = rows == null ? ChangedRows.NONE : batch.changed(readers);
+        List<Evaluation> copying = rows == null ? null : router.copying(rows, changed);
+        if (rows == null || copying == null || !copy(copying, rows)) {
+            feed.putBack(batch); // a query that has these rows already finds no difference
+            return false;
         }
-        feed.putBack(batch);
-        return false;
+        step.concerned = !copying.isEmpty();
+        tellOthers(step, batch, changed);
+        return true;
     }
 
-    private boolean isConcerned(ChangeFeed.Batch batch) {
-        WrittenRows written = starting.isEmpty() ? batch.rows() : null;
-        if (written == null || batch.tables().stream().anyMatch(this::isToldOfUpdates)) {
-            return true;
+    private boolean copy(List<Evaluation> evaluations, List<WrittenRow> rows) {
+        for (Evaluation evaluation : evaluations) {
+            SharedQuery query = followed.get(evaluation);
+            if (query == null) {
+                continue;
+            }
+            try {
+                if (!query.copy(rows, engine.clock())) {
+                    return false;
+                }
+            } catch (RuntimeException e) {
+                fail(query, e);
+            }
         }
-        ChangedRows changed = written.changed();
-        return rerun.keySet().stream().anyMatch(query -> changed.touches(readSet(query)))
-                || router.mayConcern(written.rows(), changed);
-    }
-
-    private boolean isToldOfUpdates(String table) {
-        return updates.wants(SqlNames.lower(table));
+        return true;
     }
 
     private boolean isBehind() {
@@ -311,9 +321,7 @@ final class QueryUpdater {
         }
     }
 
-    /** Returns whether any query was affected. */
-    private boolean step() {
-        Step step = new Step();
+    private void read(Step step) {
         try {
             engine.database().readBetweenCommits(() -> take(step), snapshot -> {
                 step.snapshot = snapshot;
@@ -327,7 +335,6 @@ final class QueryUpdater {
             putBack(step);
             engine.timer().accept(PAUSE, this::changed);
         }
-        return step.concerned;
     }
 
     /** Must be called between two commits. */
@@ -347,7 +354,7 @@ final class QueryUpdater {
     private void putBack(Step step) {
         ChangeFeed.Batch batch = step.batch;
         if (batch != null) {
-            feed.committed(Commit.whole(batch.tables()));
+            feed.committed(Commit.whole(batch.tables(), null));
         }
         synchronized (arrivals) {
             arrivals.addAll(0, step.arrived);
@@ -356,10 +363,7 @@ final class QueryUpdater {
 
     private void follow(Step step) throws SQLException {
         ChangeFeed.Batch batch = Objects.requireNonNull(step.batch);
-        PreparedStatements statements = engine.queries().statements(step.snapshot());
-        TableUpdates.Collected written = updates.collect();
-        ChangedRows changed = batch.read(statements, readers, written);
-        step.concerned |= written.tell(statements);
+        ChangedRows changed = batch.changed(readers);
         if (!changed.isEmpty()) {
             for (RoutedChanges routed : router.route(step.snapshot(), changed)) {
                 SharedQuery query = followed.get(routed.evaluation());
@@ -368,23 +372,29 @@ final class QueryUpdater {
                     update(query, step.snapshot(), routed.changed());
                 }
             }
-            rerun.forEach((query, slow) -> {
-                if (changed.touches(readSet(query))) {
-                    step.concerned = true;
-                    slow.touched(changed);
-                }
-            });
             starting.forEach((query, begun) -> {
                 if (changed.touches(readSet(query))) {
                     begun.remember(changed);
                 }
             });
         }
-        if (!changed.isEmpty() && step.concerned && !batch.isEmpty()) {
-            engine.meter().followed(engine.clock().getAsLong() - batch.since());
-        }
+        tellOthers(step, batch, changed);
         for (Arrival next = step.arrived.poll(); next != null; next = step.arrived.poll()) {
             next.handle(step);
+        }
+    }
+
+    /** Passes changes to those that need no snapshot of this step. */
+    private void tellOthers(Step step, ChangeFeed.Batch batch, ChangedRows changed) {
+        step.concerned |= updates.tell(batch);
+        rerun.forEach((query, slow) -> {
+            if (changed.touches(readSet(query))) {
+                step.concerned = true;
+                slow.touched(changed);
+            }
+        });
+        if (!changed.isEmpty() && step.concerned) {
+            engine.meter().followed(engine.clock().getAsLong() - batch.since());
         }
     }
 }

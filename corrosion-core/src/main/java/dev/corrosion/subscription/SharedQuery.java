@@ -10,6 +10,7 @@ import dev.corrosion.query.ChangedRows;
 import dev.corrosion.query.Evaluation;
 import dev.corrosion.query.ResultChange;
 import dev.corrosion.query.ResultRow;
+import dev.corrosion.query.WrittenRow;
 import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.store.Database;
 import dev.corrosion.subscription.Subscriber.State;
@@ -256,6 +257,17 @@ final class SharedQuery {
         stepped(changes, ended, ended - begun);
     }
 
+    /** Updates the result from the written rows alone, and returns whether they were enough. On the query's executor. */
+    boolean copy(List<WrittenRow> rows, LongSupplier clock) {
+        long begun = clock.getAsLong();
+        List<ResultChange> changes = evaluation.copy(rows);
+        if (changes != null) {
+            long ended = clock.getAsLong();
+            stepped(changes, ended, ended - begun);
+        }
+        return changes != null;
+    }
+
     private void ran(int rows, long took) {
         cost = cost.ran(rows, took);
         meter.evaluated(took);
@@ -265,7 +277,7 @@ final class SharedQuery {
         ran(evaluation.size(), took);
         State current = state;
         // Without a change, too: the order may depend on something that is not a column of the result.
-        subscribers.stream().filter(Subscriber::isLive).forEach(live -> live.stepped(current));
+        tell(current, true);
         if (changes.isEmpty()) {
             return;
         }
@@ -276,13 +288,13 @@ final class SharedQuery {
         List<RowChange> step = List.copyOf(numbered);
         delivery.tell(step, current.log(), () -> {
             current.log().add(step, now);
-            others(current);
+            tell(current, false);
         });
     }
 
-    private void others(State current) {
+    private void tell(State current, boolean live) {
         for (Subscriber subscriber : subscribers) {
-            if (!subscriber.isLive()) {
+            if (subscriber.isLive() == live) {
                 subscriber.stepped(current);
             }
         }
@@ -308,7 +320,7 @@ final class SharedQuery {
         delivery.then(
                 () -> {
                     if (current.log().drop(now)) {
-                        others(current);
+                        tell(current, false);
                     }
                 },
                 reason -> {});

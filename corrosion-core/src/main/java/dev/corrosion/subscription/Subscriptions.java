@@ -13,7 +13,6 @@ import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.TableUpdate;
-import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.query.Evaluation;
@@ -26,7 +25,6 @@ import dev.corrosion.subscription.journal.JournalHolder;
 import dev.corrosion.subscription.journal.JournalQueue;
 import dev.corrosion.subscription.journal.JournalSettings;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -97,7 +95,6 @@ public final class Subscriptions implements AutoCloseable {
      * Services of the node.
      *
      * @param database database that is queried
-     * @param tables all replicated tables
      * @param observed whether {@link #committed} covers this table, by its name in lower case
      * @param applied returns for each actor the version up to which everything is applied
      * @param quick single thread; closed with this, like the next one
@@ -113,7 +110,6 @@ public final class Subscriptions implements AutoCloseable {
      */
     public record Setting(
             Database database,
-            Supplier<? extends Collection<ReplicatedTable>> tables,
             Predicate<String> observed,
             Supplier<Map<ActorId, Long>> applied,
             ExecutorService quick,
@@ -148,7 +144,7 @@ public final class Subscriptions implements AutoCloseable {
                 setting.timer(),
                 setting.pause(),
                 setting.meter());
-        this.feed = new ChangeFeed(setting.tables(), setting.clock());
+        this.feed = new ChangeFeed(setting.clock());
         this.following = new QueryUpdater(engine, feed, updates, setting.applied());
         this.observed = setting.observed();
         this.ids = setting.ids();
@@ -157,14 +153,18 @@ public final class Subscriptions implements AutoCloseable {
         clean();
     }
 
-    /** See {@link dev.corrosion.Corrosion#subscribe}. */
+    /**
+     * See {@link dev.corrosion.Corrosion#subscribe}. A subscriber that never blocks may save a hand-over with a {@link
+     * Scheduler} of its own, in its context under that class.
+     */
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
-        return this.<SubscriptionEvent>open(statement, options, (query, sink) -> {
-                    EventSubscriber subscriber = new EventSubscriber(sink, options);
-                    sink.onRequest(n -> subscriber.wake());
-                    return subscriber;
-                })
-                .publishOn(subscribers, PREFETCH);
+        Flux<SubscriptionEvent> events = open(statement, options, (query, sink) -> {
+            EventSubscriber subscriber = new EventSubscriber(sink, options);
+            sink.onRequest(n -> subscriber.wake());
+            return subscriber;
+        });
+        return Flux.deferContextual(context ->
+                events.publishOn(context.<Scheduler>getOrEmpty(Scheduler.class).orElse(subscribers), PREFETCH));
     }
 
     /** See {@link dev.corrosion.Corrosion#live}. */
@@ -221,38 +221,21 @@ public final class Subscriptions implements AutoCloseable {
         return following.reads(name) || updates.wants(name);
     }
 
-    /** Records newly applied versions. On the writer thread, as part of the commit; does not block. */
+    /** Records a commit. On the writer thread, as part of the commit; does not block. */
     public void committed(Commit commit) {
-        if ((!queries.isEmpty() || !updates.isEmpty()) && isObserved(commit)) {
-            feed.committed(commit);
-            if (!feed.isEmpty()) {
-                following.changed();
-            }
-        }
-    }
-
-    /** A query that is not counted yet has its first run later, and so sees this commit. */
-    private boolean isObserved(Commit commit) {
+        // A query that is not counted yet has its first run later, and so sees this commit.
         for (String table : commit.tables()) {
             if (observes(table)) {
-                return true;
+                feed.committed(commit);
+                following.changed();
+                return;
             }
         }
-        return !commit.whole().isEmpty();
     }
 
     /** Records a change of these tables without a version. Any thread. */
     public void changed(Set<String> tables) {
-        committed(Commit.whole(tables));
-    }
-
-    /**
-     * Records that the database was replaced, which invalidates all caches. On the writer thread, as part of the
-     * replacement.
-     */
-    public void replaced(Set<String> tables) {
-        feed.contentReplaced();
-        changed(tables);
+        committed(Commit.whole(tables, null));
     }
 
     public List<NodeStatus.Subscription> status() {

@@ -3,9 +3,12 @@ package dev.corrosion.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Statement;
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which written rows the router can ignore without reading them from the database. */
 class WrittenRowRoutingTest {
@@ -89,7 +94,7 @@ class WrittenRowRoutingTest {
 
         assertThat(mayConcern(updated("2", Map.of("port", 1L)))).isTrue();
         assertThat(mayConcern(updated("2", Map.of("note", "x")))).isFalse();
-        assertThat(mayConcern(new WrittenRow("n", List.of(1L), null, Map.of("id", 1L, "name", "x"), false)))
+        assertThat(mayConcern(new WrittenRow("n", List.of(1L), null, Map.of("id", 1L, "name", "x"), false, null)))
                 .isTrue();
     }
 
@@ -99,22 +104,84 @@ class WrittenRowRoutingTest {
 
         assertThat(mayConcern(updated("2", Map.of("port", 81L)))).isTrue();
         assertThat(mayConcern(updated("2", Map.of("note", "x")))).isFalse();
-        assertThat(mayConcern(new WrittenRow("n", List.of(1L), null, Map.of(), false)))
+        assertThat(mayConcern(new WrittenRow("n", List.of(1L), null, Map.of(), false, null)))
                 .isFalse();
     }
 
+    @Test
+    void copiesWrittenRowsIntoQueryOfPlainColumns() throws SQLException {
+        Evaluation evaluation = register("SELECT port, s.id AS name, service FROM s");
+
+        evaluation.copy(List.of(
+                inserted("3", "c", 80L),
+                updated("3", Map.of("port", 81L)),
+                updated("2", Map.of("service", "x", "note", "")),
+                deleted("1")));
+
+        assertThat(evaluation.rows())
+                .extracting(row -> row.row().values())
+                .containsExactly(List.of(80L, "2", "x"), List.of(81L, "3", "c"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT id, note FROM s", // not among the written values
+                "SELECT id, high FROM s",
+                "SELECT id, port + 1 FROM s",
+                "SELECT id FROM s WHERE port > 1",
+                "SELECT id FROM s ORDER BY port",
+                "SELECT service FROM s GROUP BY service",
+                "SELECT s.id FROM s, n"
+            })
+    void doesNotCopyWhatHasToBeRead(String sql) throws SQLException {
+        assertThat(register(sql).copy(List.of(inserted("3", "c", 80L)))).isNull();
+    }
+
+    /** The column of a peer may have another type. */
+    @ParameterizedTest
+    @ValueSource(strings = {"TEXT", "INTEGER", "REAL", "NUMERIC", "BLOB"})
+    void copiesOnlyValuesThatSqliteStoresUnchanged(String type) throws SQLException {
+        execute("CREATE TABLE v (id INTEGER PRIMARY KEY, value " + type + ")");
+        int copied = 0;
+        for (Object value : Arrays.asList(
+                null, "", "a\0b", "7", 7L, Long.MAX_VALUE, 7.0, 7.5, -0.0, 0x1p62, Double.NaN, new byte[0], new byte[] {
+                    7
+                })) {
+            execute("DELETE FROM v");
+            Evaluation evaluation = register("SELECT value FROM v");
+            PlainSql.update(connection, "INSERT INTO v VALUES (?, ?)", 1L, value);
+            WrittenRow row =
+                    new WrittenRow("v", List.of(1L), null, Collections.singletonMap("value", value), false, null);
+
+            if (evaluation.copy(List.of(row)) != null) {
+                copied++;
+                assertThat(evaluation.rows())
+                        .isEqualTo(register("SELECT value FROM v").rows());
+            }
+        }
+        assertThat(copied).isGreaterThan(3);
+    }
+
+    @Test
+    void considersValueThatTheColumnConverts() throws SQLException {
+        register("SELECT id FROM s WHERE port = 81");
+
+        assertThat(mayConcern(updated("1", Map.of("port", "81")))).isTrue();
+    }
+
     private static WrittenRow inserted(String id, String service, long port) {
-        return new WrittenRow("s", List.of(id), null, Map.of("id", id, "service", service, "port", port), false);
+        return new WrittenRow("s", List.of(id), null, Map.of("id", id, "service", service, "port", port), false, null);
     }
 
     private static WrittenRow deleted(String id) {
-        return new WrittenRow("s", List.of(id), null, Map.of("id", id), true);
+        return new WrittenRow("s", List.of(id), null, Map.of("id", id), true, null);
     }
 
     private static WrittenRow updated(String id, Map<String, Object> columns) {
         Map<String, @Nullable Object> values = new HashMap<>(columns);
         values.put("id", id);
-        return new WrittenRow("s", List.of(id), Set.copyOf(columns.keySet()), values, false);
+        return new WrittenRow("s", List.of(id), Set.copyOf(columns.keySet()), values, false, null);
     }
 
     private boolean mayConcern(WrittenRow row) {
@@ -124,7 +191,7 @@ class WrittenRowRoutingTest {
         } else {
             changed.updated(row.table(), row.key(), row.columns(), null);
         }
-        return router.mayConcern(List.of(row), changed.build());
+        return !List.of().equals(router.copying(List.of(row), changed.build()));
     }
 
     private Evaluation register(String sql) throws SQLException {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,10 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
 
     private final Random random;
     private final int queries;
+
+    /** Whether all queries only copy columns of a table, so that most steps read nothing. */
+    boolean copies;
+
     private final OracleSchema schema;
     private final OracleWrites writes;
     private final World world;
@@ -218,7 +223,7 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
         }
         world.run(Duration.ofMillis(50));
         for (int i = 0; i < queries; i++) {
-            follow(new OracleQueries(random, schema).next());
+            follow(copies ? copying() : new OracleQueries(random, schema).next());
         }
         if (random.nextInt(3) == 0) {
             follow(members());
@@ -229,6 +234,17 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
             proceed();
         }
         end();
+    }
+
+    private OracleQuery copying() {
+        OracleSchema.OracleTable table =
+                schema.tables().get(random.nextInt(schema.tables().size()));
+        String columns = table.columns().stream()
+                .filter(column -> !column.constraint().startsWith("AS ") && random.nextBoolean())
+                .map(OracleSchema.OracleColumn::name)
+                .collect(Collectors.joining(", "));
+        return new OracleQuery(
+                Statement.of("SELECT " + (columns.isEmpty() ? "*" : columns) + " FROM " + table.name()), false);
     }
 
     private OracleQuery members() {

@@ -45,25 +45,33 @@ class SubscriptionOracleTest {
 
     @Test
     void matchesRepeatedQueries(@TempDir Path directory) throws IOException {
-        run(Seeds.few("subscription", FEW), directory);
+        run(Seeds.few("subscription", FEW), false, directory);
     }
 
     @LongerAtNight
     @Test
     void matchesRepeatedQueriesWithManySeeds(@TempDir Path directory) throws IOException {
-        run(Seeds.many("subscription", IN_CI, NIGHTLY, RANDOM), directory);
+        run(Seeds.many("subscription", IN_CI, NIGHTLY, RANDOM), false, directory);
     }
 
-    private static void run(LongStream seeds, Path directory) throws IOException {
+    @LongerAtNight
+    @Test
+    void matchesRepeatedQueriesThatCopyColumns(@TempDir Path directory) throws IOException {
+        run(Seeds.upTo("copying", 2, NIGHTLY), true, directory);
+    }
+
+    private static void run(LongStream seeds, boolean copies, Path directory) throws IOException {
         Map<String, Integer> counts = new TreeMap<>();
         Map<Long, String> failures = new TreeMap<>();
         for (long seed : seeds.toArray()) {
             Path own = Files.createDirectory(directory.resolve("seed" + seed));
             try (SubscriptionOracle oracle = new SubscriptionOracle(seed, own, PlantedBug.NONE)) {
+                oracle.copies = copies;
                 oracle.run();
                 oracle.counts().forEach((what, count) -> counts.merge(what, count, Integer::sum));
             } catch (AssertionError e) {
-                System.out.println("subscription.seeds=" + seed + ".." + seed + " fails: " + e.getMessage());
+                System.out.println((copies ? "copying" : "subscription") + ".seeds=" + seed + ".." + seed + " fails: "
+                        + e.getMessage());
                 failures.put(
                         seed, String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
             }

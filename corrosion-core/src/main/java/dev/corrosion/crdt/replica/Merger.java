@@ -5,14 +5,13 @@ import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.MergeResult;
 import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.store.PreparedStatements;
 import dev.corrosion.store.SqlErrors;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A single merge. Applies the changes in order, and consecutive changes of the same row together. */
@@ -24,11 +23,8 @@ final class Merger {
     private final long ownVersion;
     private final Actors actors;
     private final HiddenRows hidden;
-    private final Set<String> tables = new HashSet<>();
+    private final List<TouchedRow> touched = new ArrayList<>();
     private final List<Boolean> impact = new ArrayList<>();
-
-    private final List<Change> revealed = new ArrayList<>();
-    private final Set<String> hiding = new HashSet<>();
     private final List<Change> ofUnknownColumns = new ArrayList<>();
     private final boolean whole;
     private boolean ownReplaced;
@@ -105,7 +101,7 @@ final class Merger {
             rowOf(change).apply(change.asSentinel());
         }
         writeRow();
-        return new MergeResult(impact, tables, revealed, hiding);
+        return new MergeResult(impact, touched);
     }
 
     /** Returns whether records of this actor were replaced, so that its last version may not occur any more. */
@@ -168,12 +164,9 @@ final class Merger {
         }
         try {
             ownReplaced |= done.replaces(actors.number(self));
-            if (done.write()) {
-                tables.add(of.table());
-            }
-            revealed.addAll(done.revealed());
-            if (done.hasVanished()) {
-                hiding.add(of.table());
+            TouchedRow written = done.write();
+            if (written != null) {
+                touched.add(written);
             }
         } catch (SQLException e) {
             throw rejected(of, e);

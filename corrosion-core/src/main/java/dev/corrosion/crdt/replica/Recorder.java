@@ -1,15 +1,25 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.LocalTransaction;
+import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.TouchedRow;
+import dev.corrosion.crdt.TouchedRow.Kind;
+import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Turns the writes of local transactions into versions of the {@link OwnActor}. On the writer thread. */
 public final class Recorder {
@@ -85,6 +95,58 @@ public final class Recorder {
             sizes.written(local, own.number(), touched, page, maxBytes);
             return page;
         }
+    }
+
+    /**
+     * Passes on the rows of the transaction that {@link #finish} has just ended, inside that transaction. They have
+     * their values only if the page has all changes.
+     *
+     * @param page result of {@link #changes}
+     * @param limit number of rows of a table after which the rest may be left out
+     */
+    public void rows(LocalTransaction transaction, ChangePage page, int limit, Consumer<TouchedRow> consumer)
+            throws SQLException {
+        for (String name : transaction.tables()) {
+            UserTable table = Objects.requireNonNull(catalog.writable(writer.statements(), name));
+            Map<ByteBuffer, Written> rows = new LinkedHashMap<>();
+            if (page.last()) {
+                for (Change change : page.changes()) {
+                    if (change.table().equals(name)) {
+                        add(rows, change, change.val());
+                    }
+                }
+            } else {
+                try (VersionCursor cursor =
+                        new VersionCursor(List.of(table.changes()), own.id(), own.number(), transaction.version(), 0)) {
+                    for (Change next = cursor.next(); next != null && rows.size() <= limit; next = cursor.next()) {
+                        add(rows, next, null);
+                    }
+                }
+            }
+            rows.forEach((pk, row) -> {
+                Map<String, @Nullable Object> cells = row.cells();
+                // A new row has changes of all its columns; a deleted or restored one has a change of the row itself.
+                boolean some = !cells.keySet().remove(Change.SENTINEL)
+                        && cells.size() < table.columns().size();
+                Kind kind = some ? Kind.UPDATED : Kind.CREATED;
+                consumer.accept(new TouchedRow(
+                        table.clock().table(),
+                        PackedKey.unpack(pk.array()),
+                        row.causalLength() % 2 == 0 ? Kind.GONE : kind,
+                        cells.keySet(),
+                        page.last() ? cells : Map.of(),
+                        own.id(),
+                        transaction.version()));
+            });
+        }
+    }
+
+    private record Written(long causalLength, Map<String, @Nullable Object> cells) {}
+
+    private static void add(Map<ByteBuffer, Written> rows, Change change, @Nullable Object value) {
+        rows.computeIfAbsent(ByteBuffer.wrap(change.pk()), pk -> new Written(change.cl(), new HashMap<>()))
+                .cells()
+                .put(change.cid(), value);
     }
 
     public VersionSizes sizes() {

@@ -3,6 +3,8 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
+import dev.corrosion.crdt.TouchedRow;
+import dev.corrosion.crdt.TouchedRow.Kind;
 import dev.corrosion.crdt.ValueOrder;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.PreparedStatements;
@@ -44,6 +46,14 @@ final class RowMerge {
     private boolean delete;
     private boolean create;
     private final Map<String, @Nullable Object> values = new LinkedHashMap<>();
+
+    /** Values that are in the table. */
+    private final Map<String, @Nullable Object> written = new HashMap<>();
+
+    /** Last change of the present life. */
+    private @Nullable Change last;
+
+    private final boolean existed;
     private boolean touched;
     private boolean removed;
 
@@ -79,6 +89,7 @@ final class RowMerge {
         this.hidden = hidden;
         this.pk = pk;
         this.row = new RowClock(statements, clock, key, expected);
+        this.existed = row.causalLength() % 2 == 1;
         if (row.isHidden()) {
             superseded = IncompleteRows.contains(statements, table.name(), pk);
             taken = superseded ? List.of() : hidden.take(table, pk, row.life());
@@ -97,6 +108,7 @@ final class RowMerge {
         if (change.cl() < local) {
             return false;
         }
+        last = change;
         if (change.cl() % 2 == 0) {
             return applyTombstone(change, local);
         }
@@ -214,10 +226,9 @@ final class RowMerge {
     }
 
     /**
-     * Writes the result. Returns whether the row was touched: it changed, or one of its records now names another
-     * version.
+     * Writes the result. Returns the row if it was touched: it changed, or one of its records now names another version.
      */
-    boolean write() throws SQLException {
+    @Nullable TouchedRow write() throws SQLException {
         touched |= row.isChanged();
         String refusal = writeTable();
         if (lifeWithOtherKey > 0 && lifeWithOtherKey == row.causalLength()) {
@@ -228,17 +239,14 @@ final class RowMerge {
         } else {
             hide(refusal);
         }
-        return touched;
-    }
-
-    /** Returns the earlier changes of a row that {@link #write} has made visible. */
-    List<Change> revealed() {
-        return row.isHidden() ? List.of() : taken;
-    }
-
-    /** Returns whether {@link #write} has hidden a row that was visible. */
-    boolean hasVanished() {
-        return removed && row.isHidden();
+        if (last == null || !(refusal == null ? touched : removed)) {
+            return null;
+        }
+        Kind kind = existed && !removed ? Kind.UPDATED : Kind.CREATED;
+        if (refusal != null || row.causalLength() % 2 == 0) {
+            kind = Kind.GONE;
+        }
+        return new TouchedRow(clock.table(), key, kind, written.keySet(), written, last.site(), last.dbVersion());
     }
 
     /** Returns why the table refuses the row, whose values then stay in memory; null if it was written. */
@@ -258,6 +266,7 @@ final class RowMerge {
         if (refusal == null) {
             stored = null;
             create = false;
+            written.putAll(values);
             values.clear();
         }
         return refusal;
@@ -268,6 +277,7 @@ final class RowMerge {
         SqlValues.bindAll(sql, 1, key);
         removed |= sql.executeUpdate() > 0;
         touched |= removed;
+        written.clear();
         stored = null;
         delete = false;
     }

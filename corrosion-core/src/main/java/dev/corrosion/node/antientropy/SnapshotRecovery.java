@@ -60,7 +60,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
         replication.contentReplaced();
         context.loop().execute(() -> replication.queue().submit(new ApplyEvent.Tick()));
         context.counters().rowsLeftOut.add(result.leftOut());
-        subscriptions.replaced(
+        subscriptions.changed(
                 context.replica().tables().stream().map(ReplicatedTable::name).collect(Collectors.toSet()));
         if (result.recorded() > 0) {
             replication.publish(result.recorded(), null);

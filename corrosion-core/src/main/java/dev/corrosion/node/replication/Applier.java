@@ -9,7 +9,6 @@ import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.ledger.RangeSet;
-import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.protocol.Changes;
@@ -20,6 +19,7 @@ import dev.corrosion.protocol.VersionId;
 import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.store.WriteTask;
+import dev.corrosion.subscription.Commit;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
@@ -45,8 +45,8 @@ public final class Applier {
 
     /** Notified after each commit, on the writer thread. */
     public interface Listener {
-        /** These versions have been applied. They have changed these user tables, and hidden visible rows in some. */
-        void applied(Map<ActorId, List<VersionRange>> versions, Set<String> tables, Set<String> hiding);
+        /** Versions have been applied, which have written these rows. */
+        void applied(Commit commit);
 
         /** A peer has versions that this node lacks and that no broadcast will bring. */
         void versionsMissing(ActorId peer);
@@ -189,7 +189,7 @@ public final class Applier {
         counters.versionsOutOfOrder.add(Math.max(done.outOfOrder, Math.min(done.versions, done.incomplete.added())));
         counters.changesApplied.add(done.changes);
         measure(done.authored);
-        listener.applied(done.applied, done.tables, done.hiding);
+        listener.applied(done.commit);
         outcome.lacking.addAll(holdBack.requests(done));
         outcome.lacking.forEach(listener::versionsMissing);
         outcome.senders.forEach((actor, peer) -> {

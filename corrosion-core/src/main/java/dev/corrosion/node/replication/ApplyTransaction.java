@@ -4,7 +4,6 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Timing;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
-import dev.corrosion.crdt.MergeResult;
 import dev.corrosion.crdt.replica.IncompleteRow;
 import dev.corrosion.crdt.replica.IncompleteRows;
 import dev.corrosion.crdt.replica.IncompleteRows.Evidence;
@@ -19,16 +18,13 @@ import dev.corrosion.protocol.VersionId;
 import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.subscription.Commit;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,12 +47,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
 
     final Ledger.Update update;
     final IncompleteRows incomplete;
-    final Set<String> tables = new HashSet<>();
-
-    /** Tables in which a visible row was hidden. */
-    final Set<String> hiding = new TreeSet<>();
-
-    /** Versions that were applied, or of which incomplete or hidden rows have become visible. */
+    final Commit commit = new Commit();
     final Map<ActorId, List<VersionRange>> applied = new LinkedHashMap<>();
 
     final Map<VersionId, MergeException> rejected = new LinkedHashMap<>();
@@ -72,7 +63,6 @@ final class ApplyTransaction implements HoldBackQueue.Target {
     private final RejectedVersions rejections;
 
     private final boolean savepoints;
-    private final Set<VersionId> revealed = new LinkedHashSet<>();
 
     /** @param savepoints whether an invalid version is left out; otherwise it fails the transaction */
     ApplyTransaction(
@@ -171,19 +161,12 @@ final class ApplyTransaction implements HoldBackQueue.Target {
     }
 
     private void mergePart(VersionPart part, Evidence evidence) throws SQLException {
-        List<Change> whole = incomplete.admit(part.changes(), evidence);
-        mergeChanges(whole);
+        mergeChanges(incomplete.admit(part.changes(), evidence));
         changes += part.changes().size();
-        if (incomplete.hasChanged()) {
-            noteRevealed(whole);
-        }
     }
 
     private void mergeChanges(List<Change> admitted) throws SQLException {
-        MergeResult result = merges.applyVersions(connection, admitted);
-        tables.addAll(result.tables());
-        hiding.addAll(result.hiding());
-        noteRevealed(result.revealed());
+        merges.applyVersions(connection, admitted).rows().forEach(commit::add);
     }
 
     /** Merges the incomplete rows that have turned out to be whole. */
@@ -191,24 +174,9 @@ final class ApplyTransaction implements HoldBackQueue.Target {
         for (int i = 0; i < checked.rows().size(); i++) {
             IncompleteRow row = checked.rows().get(i);
             boolean confirmed = checked.whole().get(i);
-            MergeException failure = attempt(() -> {
-                List<Change> stored = incomplete.release(row, confirmed);
-                mergeChanges(stored);
-                noteRevealed(stored);
-            });
+            MergeException failure = attempt(() -> mergeChanges(incomplete.release(row, confirmed)));
             if (failure != null) {
                 log.debug("A row stays incomplete: {}", failure.toString());
-            }
-        }
-    }
-
-    /** Subscriptions find changed rows by their versions, which for these may have been applied long ago. */
-    private void noteRevealed(List<Change> merged) {
-        for (Change change : merged) {
-            long version = change.dbVersion();
-            if (update.of(change.site()).contains(version) && revealed.add(new VersionId(change.site(), version))) {
-                applied.computeIfAbsent(change.site(), actor -> new ArrayList<>())
-                        .add(new VersionRange(version, version));
             }
         }
     }
@@ -220,12 +188,14 @@ final class ApplyTransaction implements HoldBackQueue.Target {
             return null;
         }
         MergeException failure = null;
+        int rows = commit.size();
         statements.get("SAVEPOINT __corrosion_version").execute();
         try {
             step.run();
         } catch (MergeException e) {
             statements.get("ROLLBACK TO __corrosion_version").execute();
             merges.mergeUndone();
+            commit.truncate(rows);
             failure = e;
         }
         statements.get("RELEASE __corrosion_version").execute();

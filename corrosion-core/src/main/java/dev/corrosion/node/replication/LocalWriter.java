@@ -18,6 +18,7 @@ import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.protocol.VersionPart;
+import dev.corrosion.query.Cause;
 import dev.corrosion.sql.GeneratedIds;
 import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqliteMessages;
@@ -26,6 +27,7 @@ import dev.corrosion.store.SqlErrors;
 import dev.corrosion.store.Statements;
 import dev.corrosion.store.Statements.Executed;
 import dev.corrosion.store.WriteTask;
+import dev.corrosion.subscription.Commit;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
@@ -46,13 +48,15 @@ public final class LocalWriter {
 
     /** Notified of each commit that became a version, in the order of the versions. */
     public interface Listener {
+        /** Returns whether it needs the rows of this table. */
+        boolean observes(String table);
+
         /**
          * A version has been committed. Called on the writer thread, as part of the commit.
          *
-         * @param tables the tables that it changed
          * @param part all its changes; null if they are too large to be pushed to peers
          */
-        void committed(long version, Set<String> tables, @Nullable VersionPart part);
+        void committed(long version, Commit commit, @Nullable VersionPart part);
     }
 
     /** Bytes of a part besides its changes. */
@@ -90,7 +94,7 @@ public final class LocalWriter {
         this.listener = listener;
     }
 
-    private record Committed(WriteResult result, @Nullable VersionPart part, Set<String> tables) {}
+    private record Committed(WriteResult result, @Nullable VersionPart part, Commit commit) {}
 
     /** Rejects further writes with this reason. */
     public void refuse(String reason) {
@@ -244,7 +248,11 @@ public final class LocalWriter {
                     transaction.version(),
                     executed.stream().map(Executed::rows).toList(),
                     executed.stream().map(Executed::returned).toList());
-            return new Committed(result, part(transaction), transaction.tables());
+            if (transaction.version() == 0) {
+                return new Committed(result, null, new Commit());
+            }
+            ChangePage page = replica.recorder().changes(transaction, Broadcast.MAX_FRAME_BYTES);
+            return new Committed(result, part(transaction.version(), page), commit(transaction, page));
         }
 
         @Override
@@ -254,16 +262,23 @@ public final class LocalWriter {
             counters.timings.since(Timing.COMMIT, given);
             long version = committed.result().version();
             if (version > 0) {
-                listener.committed(version, committed.tables(), committed.part());
+                listener.committed(version, committed.commit(), committed.part());
             }
         }
 
-        private @Nullable VersionPart part(LocalTransaction transaction) throws SQLException {
-            long version = transaction.version();
-            if (version == 0) {
-                return null;
+        private Commit commit(LocalTransaction transaction, ChangePage page) throws SQLException {
+            for (String table : transaction.tables()) {
+                if (listener.observes(table)) {
+                    Commit commit = new Commit();
+                    replica.recorder().rows(transaction, page, Commit.MAX_ROWS, commit::add);
+                    return commit;
+                }
             }
-            ChangePage page = replica.recorder().changes(transaction, Broadcast.MAX_FRAME_BYTES);
+            // For a subscriber that comes before the COMMIT.
+            return Commit.whole(transaction.tables(), new Cause(replica.own().id(), transaction.version()));
+        }
+
+        private @Nullable VersionPart part(long version, ChangePage page) {
             if (!page.last() || page.changes().isEmpty()) {
                 return null;
             }

@@ -2,7 +2,6 @@ package dev.corrosion.node.replication;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.Horizon;
-import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.node.runtime.Bandwidth;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
@@ -13,10 +12,7 @@ import dev.corrosion.subscription.Commit;
 import dev.corrosion.subscription.Subscriptions;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -175,8 +171,8 @@ public final class Replication {
     private final class ApplierListener implements Applier.Listener {
 
         @Override
-        public void applied(Map<ActorId, List<VersionRange>> versions, Set<String> tables, Set<String> hiding) {
-            subscriptions.committed(Commit.applied(versions, tables, hiding));
+        public void applied(Commit commit) {
+            subscriptions.committed(commit);
         }
 
         @Override
@@ -200,9 +196,13 @@ public final class Replication {
     private final class WriterListener implements LocalWriter.Listener {
 
         @Override
-        public void committed(long version, Set<String> tables, @Nullable VersionPart part) {
-            subscriptions.committed(
-                    Commit.local(context.self(), version, tables, part == null ? List.of() : part.changes()));
+        public boolean observes(String table) {
+            return subscriptions.observes(table);
+        }
+
+        @Override
+        public void committed(long version, Commit commit, @Nullable VersionPart part) {
+            subscriptions.committed(commit);
             publish(version, part);
         }
     }

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param equalities by position of the table, the conditions by which its changes are routed
  * @param conditions by position of the table, the lower-case columns that decide whether a row belongs to the result;
  *     may contain too many
+ * @param copied the columns of the result, if it has a row for each row of one table and only copies its values; else empty
  */
 public record KeyedPlan(
         String select,
@@ -41,7 +42,8 @@ public record KeyedPlan(
         @Nullable String joinedWhere,
         boolean joinedSeparately,
         Map<Integer, List<Equality>> equalities,
-        Map<Integer, Set<String>> conditions)
+        Map<Integer, Set<String>> conditions,
+        List<Column> copied)
         implements Plan {
 
     static KeyedPlan of(Connection connection, DatabaseSchema catalog, SelectParts parts, int columns)
@@ -54,7 +56,7 @@ public record KeyedPlan(
         selected.add(parts.items());
         parts.sources().forEach(source -> selected.add(source.keys()));
         ordering.expressions().forEach(expression -> selected.add("(" + expression + ")"));
-        return selecting(connection, catalog, parts, selected, columns, ordering.order());
+        return selecting(connection, catalog, parts, selected, columns, ordering.order(), parts.copied());
     }
 
     /** Returns a plan for the rows that a query groups, with the given expressions as columns. */
@@ -63,7 +65,7 @@ public record KeyedPlan(
         List<String> selected = new ArrayList<>();
         expressions.forEach(expression -> selected.add("(" + expression + ")"));
         parts.sources().forEach(source -> selected.add(source.keys()));
-        return selecting(connection, catalog, parts, selected, expressions.size(), SortOrder.NONE);
+        return selecting(connection, catalog, parts, selected, expressions.size(), SortOrder.NONE, List.of());
     }
 
     private static KeyedPlan selecting(
@@ -72,7 +74,8 @@ public record KeyedPlan(
             SelectParts parts,
             List<String> selected,
             int columns,
-            SortOrder order)
+            SortOrder order,
+            List<Column> copied)
             throws SQLException {
         List<String> independent = new ArrayList<>();
         boolean separately = splitWhere(parts, independent);
@@ -88,7 +91,8 @@ public record KeyedPlan(
                 independent.isEmpty() ? null : String.join(" AND ", independent),
                 separately,
                 equalities,
-                conditions(catalog, parts, equalities.keySet()));
+                conditions(catalog, parts, equalities.keySet()),
+                copied);
     }
 
     /** Returns for each of these tables the columns named in FROM and WHERE. */

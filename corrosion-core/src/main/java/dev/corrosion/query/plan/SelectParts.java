@@ -3,10 +3,12 @@ package dev.corrosion.query.plan;
 import dev.corrosion.query.grammar.SQLiteParser.Function_callContext;
 import dev.corrosion.query.grammar.SQLiteParser.In_tableContext;
 import dev.corrosion.query.grammar.SQLiteParser.Over_clauseContext;
+import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
 import dev.corrosion.query.grammar.SQLiteParser.Result_columnContext;
 import dev.corrosion.query.grammar.SQLiteParser.Select_coreContext;
 import dev.corrosion.query.grammar.SQLiteParser.Select_stmtContext;
 import dev.corrosion.query.grammar.SQLiteParser.SubqueryContext;
+import dev.corrosion.query.plan.Expressions.ResolvedColumn;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
@@ -41,8 +43,12 @@ record SelectParts(
      *
      * @param expression its text
      * @param alias name that ORDER BY may use, if there is one
+     * @param column column of a table, if the expression is nothing else
      */
-    record Output(String expression, @Nullable String alias) {}
+    record Output(
+            String expression,
+            @Nullable String alias,
+            @Nullable Column column) {}
 
     /** @throws NotFollowed if the query is something else */
     static SelectParts of(Connection connection, DatabaseSchema catalog, String sql) throws SQLException {
@@ -55,6 +61,20 @@ record SelectParts(
                 parsed, statement, core, sources, outputs(parsed, core, sources), conjuncts(connection, parsed, core));
         parts.requireNoHiddenAlias();
         return parts;
+    }
+
+    /** See {@link KeyedPlan#copied}. */
+    List<Column> copied() {
+        List<Column> columns = outputs.stream()
+                .map(Output::column)
+                .filter(column -> column != null && !column.generated())
+                .toList();
+        boolean copies = sources.size() == 1
+                && core.where == null
+                && statement.order_by_stmt() == null
+                && columns.size() == outputs.size()
+                && sources.get(0).table().key().stream().allMatch(key -> key.collation() == Collation.BINARY);
+        return copies ? columns : List.of();
     }
 
     String items() {
@@ -144,7 +164,12 @@ record SelectParts(
         List<Output> outputs = new ArrayList<>();
         for (Result_columnContext item : core.result_column()) {
             if (item.expr() != null) {
-                outputs.add(new Output(parsed.text(item.expr()), alias(item)));
+                Column column = Expressions.unwrap(item.expr()) instanceof Primary_columnContext name
+                        ? Expressions.resolve(name, sources)
+                                .map(ResolvedColumn::column)
+                                .orElse(null)
+                        : null;
+                outputs.add(new Output(parsed.text(item.expr()), alias(item), column));
                 continue;
             }
             for (FromTable source : sources) {
@@ -154,7 +179,8 @@ record SelectParts(
                             .filter(column -> !column.hidden())
                             .map(column -> new Output(
                                     SqlNames.quote(source.alias()) + "." + SqlNames.quote(column.name()),
-                                    column.name()))
+                                    column.name(),
+                                    column))
                             .forEach(outputs::add);
                 }
             }

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public record Table(String name, List<Column> columns, List<KeyColumn> key) {
 
-    Optional<Column> column(String columnName) {
+    public Optional<Column> column(String columnName) {
         return columns.stream()
                 .filter(column -> SqlNames.same(column.name(), columnName))
                 .findFirst();

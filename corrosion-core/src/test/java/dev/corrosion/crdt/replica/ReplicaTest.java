@@ -188,7 +188,7 @@ class ReplicaTest {
                 })
                 .join();
         assertThat(result.impact()).containsExactly(true, false);
-        assertThat(result.tables()).containsExactly("t");
+        assertThat(result.rows()).extracting(row -> row.table().name()).containsExactly("t");
         assertThat(changes()).containsExactly(cell("y", "a", 2L, 1));
     }
 

@@ -4,21 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
-import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.LocalTransaction;
+import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
-import dev.corrosion.store.PreparedStatements;
 import java.nio.file.Path;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests which rows and cells a merged version has touched. */
+/** Tests which rows and cells a version has touched. */
 class TouchedRowsTest {
 
     private static final ActorId WRITER = new ActorId(new UUID(0, 1));
@@ -44,7 +45,8 @@ class TouchedRowsTest {
         read.close();
     }
 
-    private static void write(Database database, Replica replica, String sql) {
+    private static List<String> write(Database database, Replica replica, String sql) {
+        List<TouchedRow> rows = new ArrayList<>();
         database.write(c -> {
                     replica.recorder().begin("1");
                     try (Statement statement = c.createStatement()) {
@@ -53,61 +55,82 @@ class TouchedRowsTest {
                     if (sql.startsWith("CREATE")) {
                         replica.schema().adopt(c, "t");
                     }
-                    return replica.recorder().finish();
+                    LocalTransaction done = replica.recorder().finish();
+                    if (done.version() > 0) {
+                        replica.recorder().rows(done, replica.recorder().changes(done, 1000), 3, rows::add);
+                    }
+                    return done;
                 })
                 .join();
+        return describe(rows);
     }
 
-    private void merge(long version) {
+    private List<String> merge(long version) {
         List<Change> changes = written.read(c -> AllChanges.of(c, writer.tables())).stream()
                 .filter(change -> change.dbVersion() == version)
                 .toList();
         assertThat(changes).isNotEmpty();
-        read.write(c -> reader.merges().applyVersions(c, changes)).join();
+        return describe(read.write(c -> reader.merges().applyVersions(c, changes))
+                .join()
+                .rows());
     }
 
-    private List<String> touchedBy(long version) {
-        List<String> touched = new ArrayList<>();
-        read.read(c -> {
-            try (PreparedStatements statements = new PreparedStatements(c)) {
-                return new TouchedRows()
-                        .visit(statements, reader.tables(), WRITER, version, version, 10, new TouchedRows.Visitor() {
-                            @Override
-                            public void row(ReplicatedTable table, List<@Nullable Object> key, long by) {
-                                touched.add("row " + key);
-                            }
+    private static List<String> describe(List<TouchedRow> rows) {
+        return rows.stream()
+                .map(row -> row.kind() + " " + row.key() + " " + new TreeSet<>(row.columns()) + " "
+                        + new TreeMap<>(row.values()))
+                .toList();
+    }
 
-                            @Override
-                            public void cell(
-                                    ReplicatedTable table, List<@Nullable Object> key, String column, long by) {
-                                touched.add("cell " + key + " " + column);
-                            }
-                        });
-            }
-        });
-        return touched;
+    private List<String> write(String sql) {
+        return write(written, writer, sql);
     }
 
     @Test
     void reportsCellForUpdateOfExistingRow() {
         merge(1);
-        merge(2);
 
-        assertThat(touchedBy(2)).containsExactly("cell [x] b");
+        assertThat(merge(2)).containsExactly("UPDATED [x] [b] {b=3}");
+        assertThat(merge(2)).isEmpty();
     }
 
     @Test
     void reportsRowForUpdateBeforeInsert() {
-        merge(2);
-
-        assertThat(touchedBy(2)).containsExactly("row [x]");
+        assertThat(merge(2)).containsExactly("CREATED [x] [b] {b=3}");
     }
 
     @Test
-    void reportsRowForInsertAfterUpdate() {
+    void reportsRemainingCellsForInsertAfterUpdate() {
         merge(2);
+
+        assertThat(merge(1)).containsExactly("UPDATED [x] [a] {a=1}");
+    }
+
+    @Test
+    void treatsChangeOfSomeColumnsAsUpdate() {
+        assertThat(write("UPDATE t SET a = NULL")).containsExactly("UPDATED [x] [a] {a=null}");
+    }
+
+    @Test
+    void treatsChangeOfAllColumnsAsPossibleInsert() {
+        assertThat(write("INSERT INTO t VALUES ('y', 1, 2), ('z', 1, 2); UPDATE t SET b = 4 WHERE id = 'y'"))
+                .containsExactly("CREATED [y] [a, b] {a=1, b=4}", "CREATED [z] [a, b] {a=1, b=2}");
+    }
+
+    @Test
+    void reportsDeletedAndRecreatedRow() {
         merge(1);
 
-        assertThat(touchedBy(1)).containsExactly("row [x]");
+        assertThat(write("DELETE FROM t")).containsExactly("GONE [x] [] {}").isEqualTo(merge(3));
+        assertThat(write("INSERT INTO t VALUES ('x', 5, 6)"))
+                .containsExactly("CREATED [x] [a, b] {a=5, b=6}")
+                .isEqualTo(merge(4));
+    }
+
+    @Test
+    void leavesOutValuesOfLargeVersionAndStopsAfterTheLimit() {
+        assertThat(write("INSERT INTO t SELECT 'k' || value, zeroblob(500), 0 FROM json_each('[1,2,3,4,5,6]')"))
+                .hasSize(4)
+                .startsWith("CREATED [k1] [a, b] {}");
     }
 }

@@ -1,16 +1,13 @@
 package dev.corrosion.node.replication;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.ledger.VersionRange;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import dev.corrosion.subscription.Commit;
 
 /** Listener of an {@link Applier} that only reports an outdated database. */
 public record OutdatedListener(Runnable onOutdated) implements Applier.Listener {
 
     @Override
-    public void applied(Map<ActorId, List<VersionRange>> versions, Set<String> tables, Set<String> hiding) {}
+    public void applied(Commit commit) {}
 
     @Override
     public void versionsMissing(ActorId peer) {}
