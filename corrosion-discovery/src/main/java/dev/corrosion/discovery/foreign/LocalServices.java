@@ -35,7 +35,7 @@ public final class LocalServices {
     private final Consumer<String> changed;
     private final CheckListener listener = new CheckListener();
 
-    /** Instances as in their files. */
+    /** Instances as on disk. */
     private final Map<String, LocalService> services = new ConcurrentSkipListMap<>();
 
     private final Map<String, Long> sizes = new HashMap<>();
@@ -43,7 +43,7 @@ public final class LocalServices {
     /** Sum of the sizes. */
     private volatile long size;
 
-    private RegistrationFiles files = RegistrationFiles.NONE;
+    private RegistrationFiles files = new RegistrationFiles(null, List.of());
     private boolean diskFailed;
     private volatile Owner owner = new Owner("", 0, null);
     private volatile String host = "";
@@ -208,37 +208,29 @@ public final class LocalServices {
     /** Continues with the registrations of the last run, and returns the ID that the node had in it. */
     synchronized String start(NodeStatus node) {
         follow(node);
-        files = RegistrationFiles.beside(node.database());
-        Optional<Owner> last = files.owner();
-        Map<String, LocalService> stored = new HashMap<>();
-        files.services().forEach(service -> stored.put(service.id(), service));
-        // Earlier versions keep registrations in the tables only. If one has run meanwhile, the files are out of date.
+        files = new RegistrationFiles(node.database(), services.values());
+        RegistrationFiles.Stored stored = files.read();
+        Optional<Owner> last = Optional.ofNullable(stored.owner);
+        // The first versions keep registrations in the tables only. If one has run meanwhile, the files are out of
+        // date.
         boolean outdated = last.isPresent() && table.writtenAfter(last.get().started());
         services.clear();
         List.copyOf(sizes.keySet()).forEach(id -> resize(id, 0));
-        services.putAll(outdated ? Map.of() : stored);
-        for (LocalService row : table.load()) {
-            if (outdated || last.isEmpty() || files.has(row.id())) {
-                LocalService file = stored.get(row.id());
-                boolean same = file != null
+        services.putAll(outdated ? Map.of() : stored.services);
+        if (outdated || last.isEmpty() || stored.damaged) {
+            for (LocalService row : table.load()) {
+                LocalService file = stored.services.get(row.id());
+                boolean follows = file != null
+                        && file.followsNode()
                         && file.service().address().equals(row.service().address());
-                services.putIfAbsent(
-                        row.id(),
-                        new LocalService(
-                                row.service(), same && file != null && file.followsNode(), row.fields(), row.reason()));
+                services.put(row.id(), new LocalService(row.service(), follows, row.fields(), row.reason()));
             }
         }
         owner = new Owner(
                 node.actorId().toString(),
                 node.startedAt().toEpochMilli(),
                 outdated ? null : last.map(Owner::maintenance).orElse(null));
-        tryOnDisk(() -> {
-            stored.keySet().stream().filter(id -> !services.containsKey(id)).forEach(files::delete);
-            services.values().stream()
-                    .filter(service -> !service.equals(stored.get(service.id())))
-                    .forEach(files::save);
-            files.save(owner);
-        });
+        tryOnDisk(() -> files.begin(owner));
         services.forEach((id, service) -> {
             resize(id, ServiceColumns.of(service, null).size());
             service.service().checks().forEach(check -> checks.start(id, check, listener));
@@ -250,6 +242,7 @@ public final class LocalServices {
     synchronized void stop() {
         services.keySet().forEach(this::checkpoint);
         checks.stop();
+        tryOnDisk(files::close);
     }
 
     /** @param characters 0 if the instance is gone */

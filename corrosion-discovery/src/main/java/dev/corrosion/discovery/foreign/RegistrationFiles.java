@@ -1,24 +1,27 @@
 package dev.corrosion.discovery.foreign;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.corrosion.CorrosionException;
 import dev.corrosion.discovery.foreign.ServiceColumns.Values;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.spring.StandardJsonParser;
-import java.io.FileOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Function;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,22 +29,33 @@ import org.springframework.boot.json.JsonWriter;
 
 /**
  * Keeps the registrations of a node beside its database, where neither other nodes nor a snapshot change them, and where
- * writing does not wait for a transaction. Each instance has a file, which is replaced atomically. Not thread-safe.
+ * writing does not wait for a transaction. A change is one line of a log: a checksum and JSON. It overwrites zeros, so that its flush
+ * needs no change of the file's metadata. When these are used up, a log with the current state replaces the file.
+ *
+ * <p>Earlier versions have a file for the node and one for each instance. These exist only while the node is stopped: a version
+ * that does not find them takes over the rows, which is better than to trust outdated files. Not thread-safe.
  */
 final class RegistrationFiles {
 
-    /** Keeps nothing. */
-    static final RegistrationFiles NONE = new RegistrationFiles(null);
-
+    private static final String LOG = "log";
     private static final String NODE = "node.json";
     private static final String SERVICE = "service-";
 
     /** One that a failure has left behind is overwritten by the next change. */
     private static final String TEMPORARY = "new.tmp";
 
+    private static final int MIN_ROOM = 256 << 10;
+
     private static final Logger log = LoggerFactory.getLogger(RegistrationFiles.class);
 
     private final @Nullable Path directory;
+    private final Collection<LocalService> services;
+    private @Nullable Owner owner;
+
+    /** Position of the next line; 0 if the log has to be replaced first. */
+    private long end;
+
+    private boolean closed;
 
     /**
      * The run of the node that used the files last.
@@ -50,108 +64,203 @@ final class RegistrationFiles {
      */
     record Owner(String nodeId, long started, @Nullable String maintenance) {}
 
-    private RegistrationFiles(@Nullable Path directory) {
-        this.directory = directory;
+    /** What the last run has left. */
+    static final class Stored {
+        final Map<String, LocalService> services = new HashMap<>();
+
+        @Nullable Owner owner;
+
+        boolean damaged;
+
+        private void apply(String text) {
+            Values json = StandardJsonParser.INSTANCE.parseMap(text)::get;
+            if (json.get("nodeId") != null) {
+                String maintenance = (String) json.get("maintenance");
+                owner = new Owner(json.text("nodeId"), Long.parseLong(json.text("started")), maintenance);
+            } else if (json.get("checks") instanceof List<?> checks) {
+                List<Values> rows = checks.stream()
+                        .<Values>map(check -> ((Map<?, ?>) check)::get)
+                        .toList();
+                boolean followsNode = Boolean.parseBoolean(json.text("followsNode"));
+                services.put(json.text("id"), ServiceColumns.read(json.text("id"), followsNode, json, rows));
+            } else {
+                services.remove(json.text("deregistered"));
+            }
+        }
+
+        private void read(Path file, String text) {
+            try {
+                apply(text);
+            } catch (RuntimeException e) {
+                damaged = true;
+                log.warn(
+                        "The file {} is damaged ({}); using the other files or the rows of the catalogue in its place. Check that"
+                                + " /v1/agent/services and the maintenance of the node are as you want them",
+                        file,
+                        e.toString());
+            }
+        }
     }
 
-    static RegistrationFiles beside(Path database) {
-        return Files.isRegularFile(database) ? new RegistrationFiles(Path.of(database + "-registrations")) : NONE;
+    /**
+     * @param database null to keep nothing
+     * @param services view of the instances, which the caller changes after it has saved the change
+     */
+    RegistrationFiles(@Nullable Path database, Collection<LocalService> services) {
+        this.directory =
+                database != null && Files.isRegularFile(database) ? Path.of(database + "-registrations") : null;
+        this.services = services;
     }
 
-    Optional<Owner> owner() {
-        return read(
-                        NODE,
-                        json -> new Owner(json.text("nodeId"), Long.parseLong(json.text("started")), (String)
-                                json.get("maintenance")))
-                .stream()
-                .findFirst();
+    /** Reads the log, or the files of an earlier version if that has run since. */
+    Stored read() {
+        Stored logged = new Stored();
+        Stored filed = new Stored();
+        if (directory == null || !Files.isDirectory(directory)) {
+            return logged;
+        }
+        try (var files = Files.newDirectoryStream(directory, SERVICE + "*")) {
+            if (Files.exists(directory.resolve(LOG))) {
+                String[] lines = text(directory.resolve(LOG)).trim().split("\n", -1); // without the zeros
+                for (int i = 0; i < lines.length; i++) {
+                    String json = lines[i].substring(lines[i].indexOf(' ') + 1);
+                    boolean intact = lines[i].equals(checksum(json) + " " + json);
+                    // A power failure may tear the last line, whose change nobody was told of. The first owner ends the
+                    // atomic part.
+                    if (intact || i < lines.length - 1 || logged.owner == null) {
+                        logged.read(directory.resolve(LOG), intact ? json : "wrong checksum");
+                    }
+                }
+            }
+            if (Files.exists(directory.resolve(NODE))) {
+                filed.read(directory.resolve(NODE), text(directory.resolve(NODE)));
+            }
+            if (logged.owner != null
+                    && (filed.owner == null || (filed.owner.equals(logged.owner) && !logged.damaged))) {
+                return logged;
+            }
+            for (Path file : files) {
+                filed.read(file, text(file));
+            }
+            return filed;
+        } catch (IOException e) {
+            throw new CorrosionException(
+                    "Cannot read the registrations in " + directory + "; check its permissions: " + e, e);
+        }
     }
 
-    List<LocalService> services() {
-        return read(SERVICE, json -> {
-            List<?> checks = (List<?>) Objects.requireNonNull(json.get("checks"), "checks");
-            return ServiceColumns.read(
-                    json.text("id"),
-                    Boolean.parseBoolean(json.text("followsNode")),
-                    json,
-                    checks.stream()
-                            .<Values>map(check -> ((Map<?, ?>) check)::get)
-                            .toList());
+    private static String text(Path file) throws IOException {
+        return new String(Files.readAllBytes(file), UTF_8);
+    }
+
+    /** Begins a run with the current instances. If this fails, the next change makes up for it. */
+    void begin(Owner run) {
+        owner = run;
+        save(run);
+    }
+
+    void save(Owner now) {
+        append(json(now));
+        owner = now;
+    }
+
+    void save(LocalService service) {
+        append(json(service));
+    }
+
+    void delete(String id) {
+        append(JsonWriter.standard().writeToString(Map.of("deregistered", id)));
+    }
+
+    /** Leaves the files of earlier versions. These replace an instance by its rows if a power failure has damaged its file. */
+    void close() {
+        if (closed || owner == null) {
+            return;
+        }
+        Owner run = owner;
+        save(run); // so that damage of the last change is not taken for a torn line
+        closed = true;
+        change(folder -> {
+            for (LocalService service : services) {
+                Path file = folder.resolve(
+                        SERVICE + UUID.nameUUIDFromBytes(service.id().getBytes(UTF_8)) + ".json");
+                FileMode.createPrivate(file);
+                Files.write(file, json(service).getBytes(UTF_8));
+            }
+            flush(folder);
+            replace(folder, NODE, json(run).getBytes(UTF_8));
         });
     }
 
-    /** Returns whether an instance has a file, be it damaged. */
-    boolean has(String id) {
-        return directory != null && Files.exists(directory.resolve(name(id)));
+    private void append(String json) {
+        byte[] line = line(json);
+        long known = end;
+        closed = false;
+        change(folder -> {
+            long at = known > 0
+                            && known + line.length
+                                    <= folder.resolve(LOG).toFile().length()
+                    ? known
+                    : compact(folder, line.length);
+            write(folder.resolve(LOG), at, line);
+            end = at + line.length;
+        });
     }
 
-    void save(Owner owner) {
+    /** Replaces the log and deletes the files of earlier versions. Returns the position of the next line. */
+    private long compact(Path folder, int room) throws IOException {
+        ByteArrayOutputStream lines = new ByteArrayOutputStream();
+        services.forEach(service -> lines.writeBytes(line(json(service))));
+        lines.writeBytes(line(json(Objects.requireNonNull(owner))));
+        FileMode.createPrivateDirectory(folder);
+        replace(folder, LOG, Arrays.copyOf(lines.toByteArray(), 2 * lines.size() + room + MIN_ROOM));
+        if (Files.deleteIfExists(folder.resolve(NODE))) {
+            flush(folder); // it would vouch for files that are gone
+        }
+        try (var files = Files.newDirectoryStream(folder, SERVICE + "*")) {
+            for (Path file : files) {
+                Files.delete(file);
+            }
+        }
+        return lines.size();
+    }
+
+    private static String json(Owner owner) {
         Map<String, Object> json = new TreeMap<>(Map.of("nodeId", owner.nodeId(), "started", owner.started()));
         if (owner.maintenance() != null) {
             json.put("maintenance", owner.maintenance());
         }
-        replace(NODE, json);
+        return JsonWriter.standard().writeToString(json);
     }
 
-    void save(LocalService service) {
+    private static String json(LocalService service) {
         ServiceColumns columns = ServiceColumns.of(service, null);
         Map<String, Object> json = new TreeMap<>(columns.service());
         json.put("id", service.id());
         json.put("followsNode", service.followsNode());
         json.put("checks", columns.checks());
-        replace(name(service.id()), json);
+        return JsonWriter.standard().writeToString(json);
     }
 
-    void delete(String id) {
-        replace(name(id), null);
+    private static byte[] line(String json) {
+        return (checksum(json) + " " + json + "\n").getBytes(UTF_8);
     }
 
-    private static String name(String id) {
-        return SERVICE + UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)) + ".json";
+    private static long checksum(String json) {
+        CRC32 sum = new CRC32();
+        sum.update(json.getBytes(UTF_8));
+        return sum.getValue();
     }
 
-    private <T> List<T> read(String prefix, Function<Values, T> reader) {
-        List<T> found = new ArrayList<>();
-        if (directory == null || !Files.isDirectory(directory)) {
-            return found;
-        }
-        try (var files = Files.newDirectoryStream(directory, prefix + "*")) {
-            for (Path file : files) {
-                String json = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-                try {
-                    found.add(reader.apply(StandardJsonParser.INSTANCE.parseMap(json)::get));
-                } catch (RuntimeException e) {
-                    log.warn(
-                            "The file {} is damaged ({}); using the rows of the catalogue in its place. Check that"
-                                    + " /v1/agent/services and the maintenance of the node are as you want them",
-                            file,
-                            e.toString());
-                }
-            }
-        } catch (IOException e) {
-            throw new CorrosionException(
-                    "Cannot read the registrations in " + directory + "; check its permissions: " + e, e);
-        }
-        return found;
+    private interface Change {
+        void apply(Path folder) throws IOException;
     }
 
-    /** @param json new content, or null to delete the file */
-    private void replace(String name, @Nullable Map<String, Object> json) {
-        if (directory == null) {
-            return;
-        }
+    private void change(Change change) {
+        end = 0;
         try {
-            if (json == null) {
-                Files.deleteIfExists(directory.resolve(name));
-            } else {
-                FileMode.createPrivateDirectory(directory);
-                Path temporary = directory.resolve(TEMPORARY);
-                FileMode.createPrivate(temporary); // headers of checks may be secret
-                try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
-                    out.write(JsonWriter.standard().writeToString(json).getBytes(StandardCharsets.UTF_8));
-                    out.getFD().sync();
-                }
-                Files.move(temporary, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            if (directory != null) {
+                change.apply(directory);
             }
         } catch (IOException e) {
             throw new CorrosionException(
@@ -159,10 +268,30 @@ final class RegistrationFiles {
                             + e,
                     e);
         }
-        try (FileChannel channel = FileChannel.open(directory)) {
+    }
+
+    /** Returns when the bytes are on disk. An interrupt would close a channel. */
+    private static void write(Path file, long position, byte[] bytes) throws IOException {
+        try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rwd")) {
+            out.seek(position);
+            out.write(bytes);
+        }
+    }
+
+    private static void replace(Path folder, String name, byte[] content) throws IOException {
+        Path temporary = folder.resolve(TEMPORARY);
+        Files.deleteIfExists(temporary);
+        FileMode.createPrivate(temporary); // headers of checks may be secret
+        write(temporary, 0, content);
+        Files.move(temporary, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        flush(folder);
+    }
+
+    private static void flush(Path folder) {
+        try (FileChannel channel = FileChannel.open(folder)) {
             channel.force(true);
         } catch (IOException e) {
-            log.debug("Cannot flush the directory {}, as on Windows", directory, e);
+            log.debug("Cannot flush the directory {}, as on Windows", folder, e);
         }
     }
 }

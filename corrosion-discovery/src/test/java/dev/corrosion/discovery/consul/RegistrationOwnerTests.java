@@ -104,6 +104,7 @@ class RegistrationOwnerTests {
     @Test
     void replacesDamagedFileByRows(CapturedOutput output) throws Exception {
         agent.close();
+        Files.writeString(directory.resolve("data.db-registrations/log"), "{", StandardCharsets.UTF_8);
         try (var files = Files.newDirectoryStream(directory.resolve("data.db-registrations"), "service-*")) {
             Files.writeString(files.iterator().next(), "{", StandardCharsets.UTF_8);
         }
