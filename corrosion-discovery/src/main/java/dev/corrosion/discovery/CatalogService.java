@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.Internal;
 import java.util.List;
 
 /**
@@ -16,6 +17,12 @@ public interface CatalogService {
      * Standing#OUT}. Of these, or of those with some tag, callers should get the {@linkplain #best best}.
      */
     List<CorrosionServiceInstance> candidates();
+
+    /** Returns true only if no instance has a host name. Costs less than {@link #candidates}. */
+    @Internal
+    default boolean hasOnlyIpAddresses() {
+        return false;
+    }
 
     /** Returns the instances with the best standing among the given ones, in the same order. If a traffic rule gives
      * some of them a share of the calls, they are copies with the weights that follow from it. */

@@ -7,6 +7,7 @@ import dev.corrosion.Row;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.discovery.catalog.SnapshotMap;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.LiveStreams;
 import java.util.List;
@@ -53,13 +54,16 @@ public final class CorrosionDiscovery implements AutoCloseable {
     private final DiscoveryOptions options;
     private final LiveCatalog source;
     private final boolean ownsSource;
-    private final InstanceIndexUpdater updater;
+    private final InvalidRowLogger warnings = new InvalidRowLogger();
     private final Sinks.Many<InstanceIndex> catalogs = Sinks.many().replay().latest();
     private final List<Consumer<ServiceChangedEvent>> immediateListeners = new CopyOnWriteArrayList<>();
     private final InstanceListeners listeners = new InstanceListeners(MAX_LISTENERS);
     private final Disposable subscription;
     private volatile InstanceIndex catalog = InstanceIndex.EMPTY;
     private volatile boolean loaded;
+
+    /** The rows of the index. Used by the listener of the source only. */
+    private SnapshotMap<Catalog.Service> indexed = SnapshotMap.empty();
 
     /** Creates the catalogue with {@link DiscoveryOptions#DEFAULT}. */
     public CorrosionDiscovery(Corrosion corrosion, LiveStreams liveStreams) {
@@ -89,8 +93,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
         this.options = options;
         this.source = source;
         this.ownsSource = ownsSource;
-        this.updater = new InstanceIndexUpdater(options);
-        this.subscription = source.listen(now -> update(updater.update(now)));
+        this.subscription = source.listen(this::update);
     }
 
     /** Returns whether the snapshot exists, so that lookups answer at once. It stays true. */
@@ -194,6 +197,12 @@ public final class CorrosionDiscovery implements AutoCloseable {
      */
     public Flux<Map<String, CatalogService>> catalogs() {
         return snapshots(Pool.elastic()).map(InstanceIndex::services);
+    }
+
+    /** Like {@link #catalogs}, but on the thread that applies all changes. The subscriber must not block. */
+    @Internal
+    public Flux<Map<String, CatalogService>> immediateCatalogs() {
+        return catalogs.asFlux().map(InstanceIndex::services);
     }
 
     /**
@@ -339,9 +348,19 @@ public final class CorrosionDiscovery implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // the updater returns the same object if nothing changed
-    private void update(InstanceIndex now) {
+    @SuppressWarnings("ReferenceEquality") // a service is the same object if no instance has changed
+    private void update(Catalog snapshot) {
+        Catalog.Namespace namespace = snapshot.namespace(options.namespace());
         InstanceIndex before = catalog;
+        InstanceIndex now = before;
+        for (String key : SnapshotMap.changedKeys(indexed, namespace.services())) {
+            ServiceEntry old = now.service(key);
+            ServiceEntry entry = old.with(key, namespace.service(key).instances(), options, warnings);
+            if (entry != old && (entry.exists() || old.exists())) {
+                now = now.withService(key, entry);
+            }
+        }
+        indexed = namespace.services();
         if (now != before || !loaded) {
             catalog = now;
             loaded = true;

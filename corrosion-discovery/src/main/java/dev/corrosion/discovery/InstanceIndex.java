@@ -15,7 +15,7 @@ import org.springframework.cloud.client.ServiceInstance;
 /** The instances of one namespace as discovery clients get them, by service. Immutable; shares unchanged parts with the last one. */
 final class InstanceIndex {
 
-    static final InstanceIndex EMPTY = new InstanceIndex(SnapshotMap.empty(), SnapshotMap.empty(), List.of());
+    static final InstanceIndex EMPTY = new InstanceIndex(SnapshotMap.empty(), SnapshotMap.empty(), null);
 
     private final SnapshotMap<ServiceEntry> servicesByKey;
 
@@ -35,24 +35,6 @@ final class InstanceIndex {
     }
 
     /**
-     * A service and its instances.
-     *
-     * @param name registered name; if instances spell it differently, the first spelling in natural order
-     * @param instances all instances with their standing, sorted by instance ID
-     * @param selected instances returned to callers, in the same order
-     */
-    record ServiceEntry(String name, List<InstanceEntry> instances, List<ServiceInstance> selected)
-            implements CatalogService {
-
-        static final ServiceEntry NONE = new ServiceEntry("", List.of(), List.of());
-
-        @Override
-        public List<CorrosionServiceInstance> candidates() {
-            return InstanceSelector.candidates(instances);
-        }
-    }
-
-    /**
      * An instance.
      *
      * @param callable whether it has a valid host and port
@@ -62,16 +44,19 @@ final class InstanceIndex {
     /** Returns a copy with one service replaced. An entry without instances removes its service. */
     InstanceIndex withService(String key, ServiceEntry entry) {
         ServiceEntry before = servicesByKey.getOrDefault(key, ServiceEntry.NONE);
-        boolean exists = !entry.instances().isEmpty();
-        SnapshotMap<ServiceEntry> byName =
-                before.instances().isEmpty() ? servicesByName : servicesByName.with(before.name(), null);
-        boolean sameNames = before.selected().isEmpty()
-                ? entry.selected().isEmpty()
-                : !entry.selected().isEmpty() && before.name().equals(entry.name());
+        boolean exists = entry.exists();
+        SnapshotMap<ServiceEntry> byName = before.exists() ? servicesByName.with(before.name(), null) : servicesByName;
+        List<String> names = serviceNames;
+        // Known names imply that all services have been derived.
+        boolean sameNames = names != null
+                && !names.isEmpty()
+                && (before.selected().isEmpty()
+                        ? entry.selected().isEmpty()
+                        : !entry.selected().isEmpty() && before.name().equals(entry.name()));
         return new InstanceIndex(
                 servicesByKey.with(key, exists ? entry : null),
                 exists && !key.equals(entry.name()) ? byName.with(entry.name(), entry) : byName,
-                sameNames ? serviceNames : null);
+                sameNames ? names : null);
     }
 
     /** Returns the services by {@linkplain ServiceName#normalize normalized name}. */
@@ -125,8 +110,7 @@ final class InstanceIndex {
     private static Optional<ServiceChangedEvent> change(ServiceEntry before, ServiceEntry after) {
         return after.selected().equals(before.selected())
                 ? Optional.empty()
-                : Optional.of(change(
-                        (after.instances().isEmpty() ? before : after).name(), before.selected(), after.selected()));
+                : Optional.of(change((after.exists() ? after : before).name(), before.selected(), after.selected()));
     }
 
     private static ServiceChangedEvent change(

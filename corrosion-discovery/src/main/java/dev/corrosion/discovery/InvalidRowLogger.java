@@ -6,7 +6,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs invalid rows and conflicting names, each once and at most {@value #MAX_WARNINGS} in total. Not thread-safe. */
+/** Logs invalid rows and conflicting names, each once and at most {@value #MAX_WARNINGS} in total. Thread-safe. */
 final class InvalidRowLogger {
 
     static final int MAX_WARNINGS = 100;
@@ -18,7 +18,7 @@ final class InvalidRowLogger {
     private final Set<String> loggedProblems = new HashSet<>();
 
     /** Logs that two service names are equivalent, so callers of either get the instances of both. */
-    void logEquivalentNames(String name, String other) {
+    synchronized void logEquivalentNames(String name, String other) {
         if (loggedProblems.size() < MAX_WARNINGS && loggedProblems.add(name + " " + other)) {
             log.warn(
                     "Services '{}' and '{}' are treated as one, since their names differ only in punctuation. If they are"
@@ -28,7 +28,7 @@ final class InvalidRowLogger {
         }
     }
 
-    void logInvalidRow(String instanceId, String problem, Row row) {
+    synchronized void logInvalidRow(String instanceId, String problem, Row row) {
         if (loggedProblems.size() < MAX_WARNINGS && loggedProblems.add(instanceId)) {
             String text = row.toString();
             log.warn(

@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullUnmarked;
@@ -70,12 +71,19 @@ class CatalogOracleTests {
                     assertAllInstances(cluster, everything, description);
                 }
                 try (CorrosionDiscovery reopened = new CorrosionDiscovery(history.localNode(), streams)) {
-                    assertThat(reopened.catalog().services())
-                            .as("seed " + seed)
-                            .isEqualTo(first.catalog().services());
+                    assertThat(contents(reopened)).as("seed " + seed).isEqualTo(contents(first));
                 }
             }
         }
+    }
+
+    private static Map<String, List<Object>> contents(CorrosionDiscovery discovery) {
+        Map<String, List<Object>> contents = new TreeMap<>();
+        for (String key : discovery.catalog().services().keySet()) {
+            ServiceEntry service = discovery.catalog().service(key);
+            contents.put(key, List.of(service.name(), service.instances(), service.selected()));
+        }
+        return contents;
     }
 
     private static void assertAnswers(

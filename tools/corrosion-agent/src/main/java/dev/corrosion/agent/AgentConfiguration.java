@@ -7,6 +7,7 @@ import dev.corrosion.spring.autoconfigure.CorrosionOptionsCustomizer;
 import dev.corrosion.spring.internal.Databases;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -14,6 +15,16 @@ import org.springframework.core.env.Environment;
 /** Beans that the agent has in addition to those of the starter. */
 @Configuration(proxyBeanMethods = false)
 class AgentConfiguration {
+
+    /** An agent has no listeners, and events would make it derive the instances of every service. */
+    @Bean
+    static BeanDefinitionRegistryPostProcessor withoutDiscoveryEvents() {
+        return beans -> {
+            if (beans.containsBeanDefinition("corrosionDiscoveryEventPublisher")) {
+                beans.removeBeanDefinition("corrosionDiscoveryEventPublisher");
+            }
+        };
+    }
 
     /** Agents without a name of their own may serve different applications. */
     @Bean

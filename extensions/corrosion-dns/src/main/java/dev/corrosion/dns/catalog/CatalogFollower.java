@@ -54,7 +54,7 @@ public final class CatalogFollower implements AutoCloseable {
             updateNodes(NodeRows.read(corrosion));
             updateServices();
         }
-        follow("services", discovery.catalogs().doOnNext(changed -> updateServices()));
+        follow("services", discovery.immediateCatalogs().doOnNext(this::updateServices));
         follow(
                 "nodes",
                 Flux.defer(() -> NodeRows.live(corrosion))
@@ -102,14 +102,17 @@ public final class CatalogFollower implements AutoCloseable {
         Optional<Map<String, CatalogService>> current = discovery.currentCatalog();
         if (current.isPresent() && current.get() != services) {
             synchronized (this) {
-                current = discovery.currentCatalog(); // another thread may have applied a later one
-                current.ifPresent(now -> {
-                    updater.services(now);
-                    services = now;
-                });
+                discovery
+                        .currentCatalog()
+                        .ifPresent(this::updateServices); // another thread may have applied a later one
             }
         }
         return current.isPresent();
+    }
+
+    private synchronized void updateServices(Map<String, CatalogService> now) {
+        updater.services(now);
+        services = now;
     }
 
     /** Names and hosts are those of Consul's API; nodes that left the cluster have no name. */

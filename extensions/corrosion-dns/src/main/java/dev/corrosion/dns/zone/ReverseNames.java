@@ -27,14 +27,14 @@ final class ReverseNames {
 
     private final String domain;
     private final RecordEncoder encoder;
-    private final Map<String, ServiceRecords> services;
+    private final Map<String, PreparedService> services;
     private final Map<String, NodeRecords> nodes;
     private volatile @Nullable Map<String, RecordSet> byAddress;
 
     ReverseNames(
             String domain,
             RecordEncoder encoder,
-            Map<String, ServiceRecords> services,
+            Map<String, PreparedService> services,
             Map<String, NodeRecords> nodes) {
         this.domain = domain;
         this.encoder = encoder;
@@ -74,7 +74,7 @@ final class ReverseNames {
 
     private Map<String, RecordSet> sorted() {
         Map<String, Set<String>> names = new HashMap<>();
-        services.forEach((name, service) -> add(names, service.hosts().values(), name + ".service."));
+        services.forEach((name, service) -> add(names, service.records().hosts().values(), name + ".service."));
         Map<String, Set<String>> nodeNames = new HashMap<>();
         nodes.forEach((name, node) -> add(nodeNames, node.hosts().values(), name + ".node."));
         names.putAll(nodeNames);

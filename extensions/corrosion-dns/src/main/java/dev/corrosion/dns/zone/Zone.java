@@ -26,7 +26,7 @@ public final class Zone {
     private final RecordEncoder encoder;
     private final List<String> domain;
     private final int domainBytes;
-    private final Map<String, ServiceRecords> services;
+    private final Map<String, PreparedService> services;
     private final Map<String, NodeRecords> nodes;
     private final Map<String, NodeRecords> nodesById;
     private final byte[] authority;
@@ -40,7 +40,7 @@ public final class Zone {
      */
     Zone(
             ZoneOptions options,
-            Map<String, ServiceRecords> services,
+            Map<String, PreparedService> services,
             Map<String, NodeRecords> nodes,
             Map<String, NodeRecords> nodesById,
             int serial) {
@@ -171,11 +171,12 @@ public final class Zone {
     }
 
     private @Nullable RecordSet service(String name, String tag) {
-        ServiceRecords found = find(services, name);
+        PreparedService found = find(services, name);
         if (found == null) {
             return null;
         }
-        RecordSet records = tag.isEmpty() ? found.all() : found.byTag().get(tag);
+        RecordSet records =
+                tag.isEmpty() ? found.records().all() : found.records().byTag().get(tag);
         return records == null || records.byType().isEmpty() ? null : records;
     }
 

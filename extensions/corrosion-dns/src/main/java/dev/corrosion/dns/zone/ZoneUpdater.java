@@ -6,7 +6,6 @@ import dev.corrosion.discovery.catalog.SnapshotMap;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Prepares a new {@link Zone} after each change of the catalogue, the nodes or the addresses of host names. Only the
- * records of services that changed are prepared again. Thread-safe.
+ * records of services that changed are prepared again, when they are asked for. Thread-safe.
  */
 public final class ZoneUpdater {
 
@@ -34,7 +33,7 @@ public final class ZoneUpdater {
     private final Map<String, Set<String>> usersByHost = new HashMap<>();
 
     private Map<String, CatalogService> services = Map.of();
-    private SnapshotMap<ServiceRecords> serviceRecords = SnapshotMap.empty();
+    private SnapshotMap<PreparedService> serviceRecords = SnapshotMap.empty();
     private Map<String, List<Node>> nodesByName = Map.of();
     private Map<String, List<Node>> nodesById = Map.of();
     private Map<String, NodeRecords> nodeRecords = Map.of();
@@ -62,16 +61,11 @@ public final class ZoneUpdater {
      */
     public synchronized void services(Map<String, CatalogService> changed) {
         for (String name : SnapshotMap.changedKeys(services, changed)) {
-            ServiceRecords before = serviceRecords.get(name);
+            PreparedService before = serviceRecords.get(name);
             CatalogService service = changed.get(name);
-            ServiceRecords now = service == null
-                    ? null
-                    : factory.service(service, before == null ? new IdentityHashMap<>() : before.endpoints());
+            PreparedService now = service == null ? null : new PreparedService(factory, service, before);
             serviceRecords = serviceRecords.with(name, now);
-            useHosts(
-                    name,
-                    names(Stream.ofNullable(before).map(ServiceRecords::hosts)),
-                    names(Stream.ofNullable(now).map(ServiceRecords::hosts)));
+            useHosts(name, before == null ? Set.of() : before.hostNames(), now == null ? Set.of() : now.hostNames());
         }
         services = changed;
         publish();
@@ -120,7 +114,7 @@ public final class ZoneUpdater {
         for (String name : usersByHost.getOrDefault(host, Set.of())) {
             CatalogService service = services.get(name);
             if (service != null) {
-                serviceRecords = serviceRecords.with(name, factory.service(service, new IdentityHashMap<>()));
+                serviceRecords = serviceRecords.with(name, new PreparedService(factory, service, null));
             }
         }
         nodeRecords = replace(
@@ -157,7 +151,7 @@ public final class ZoneUpdater {
         return Set.copyOf(usersByHost.keySet());
     }
 
-    private static Set<String> names(Stream<Map<String, Host>> hosts) {
+    static Set<String> names(Stream<Map<String, Host>> hosts) {
         return hosts.flatMap(some -> some.entrySet().stream())
                 .filter(host -> host.getValue().isName())
                 .map(Map.Entry::getKey)

@@ -24,7 +24,7 @@ class CatalogFollowerTests {
             try (CorrosionDiscovery discovery = new CorrosionDiscovery(node, new LiveStreams())) {
                 CorrosionDiscovery slow =
                         Mockito.mock(CorrosionDiscovery.class, AdditionalAnswers.delegatesTo(discovery));
-                Mockito.doReturn(Flux.never()).when(slow).catalogs();
+                Mockito.doReturn(Flux.never()).when(slow).immediateCatalogs();
                 try (CatalogFollower follower = new CatalogFollower(node, slow, Catalogue.options())) {
                     Catalogue.register(node, "db-1", "db", "127.0.0.2", 5432);
                     await().until(() -> !discovery.instances("db").isEmpty());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.discovery.CatalogService;
 import dev.corrosion.discovery.registration.TrafficRuleWriter;
 import dev.corrosion.dns.Catalogue;
 import dev.corrosion.dns.DnsClient;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.Mockito;
 
 /** The names that are found, and their records. */
 @NullUnmarked
@@ -135,6 +137,21 @@ class ZoneTests {
                         + " weight=1");
         assertThat(client.ask("SOA", "consul").answers()).containsExactly("consul. SOA ns.consul. hostmaster.consul.");
         assertThat(client.ask("NS", "consul").answers()).containsExactly("consul. NS ns.consul.");
+    }
+
+    @Test
+    void recordsOfServiceArePreparedAtTheFirstQuestionUnlessItHasHostNames() {
+        CatalogService withAddresses = Mockito.mock(CatalogService.class);
+        CatalogService withNames = Mockito.mock(CatalogService.class);
+        Mockito.when(withAddresses.hasOnlyIpAddresses()).thenReturn(true);
+        ZoneUpdater updater = new ZoneUpdater(Catalogue.options(), host -> List.of(), Clock.systemUTC());
+        updater.services(Map.of("a", withAddresses, "b", withNames));
+        Mockito.verify(withNames).candidates();
+        Mockito.verify(withAddresses, Mockito.never()).candidates();
+
+        updater.zone().find(List.of("a", "service", "consul"));
+        updater.zone().find(List.of("a", "service", "consul"));
+        Mockito.verify(withAddresses).candidates();
     }
 
     @Test
