@@ -123,7 +123,7 @@ public final class Recorder {
                     }
                 }
             }
-            rows.forEach((pk, row) -> {
+            rows.values().forEach(row -> {
                 Map<String, @Nullable Object> cells = row.cells();
                 // A new row has changes of all its columns; a deleted or restored one has a change of the row itself.
                 boolean some = !cells.keySet().remove(Change.SENTINEL)
@@ -131,7 +131,7 @@ public final class Recorder {
                 Kind kind = some ? Kind.UPDATED : Kind.CREATED;
                 consumer.accept(new TouchedRow(
                         table.clock().table(),
-                        PackedKey.unpack(pk.array()),
+                        row.key(),
                         row.causalLength() % 2 == 0 ? Kind.GONE : kind,
                         cells.keySet(),
                         page.last() ? cells : Map.of(),
@@ -141,10 +141,12 @@ public final class Recorder {
         }
     }
 
-    private record Written(long causalLength, Map<String, @Nullable Object> cells) {}
+    private record Written(List<@Nullable Object> key, long causalLength, Map<String, @Nullable Object> cells) {}
 
     private static void add(Map<ByteBuffer, Written> rows, Change change, @Nullable Object value) {
-        rows.computeIfAbsent(ByteBuffer.wrap(change.pk()), pk -> new Written(change.cl(), new HashMap<>()))
+        rows.computeIfAbsent(
+                        ByteBuffer.wrap(change.pk()),
+                        pk -> new Written(PackedKey.unpack(change.pk()), change.cl(), new HashMap<>()))
                 .cells()
                 .put(change.cid(), value);
     }
