@@ -129,7 +129,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Ren
             Transport transport =
                     host.openTransport(options, binding, replica.own().id());
             try {
-                EventLoop loop = host.newLoop();
+                EventLoop loop = host.newLoop(transport);
                 NodeCounters counters = new NodeCounters(loop::now);
                 NodeContext context = new NodeContext(
                         options,

@@ -14,6 +14,7 @@ import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.transport.Transport;
 import dev.corrosion.transport.TransportFactory;
+import dev.corrosion.transport.quic.QuicTransport;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -58,8 +59,10 @@ public final class ProcessHost implements Host {
     }
 
     @Override
-    public EventLoop newLoop() {
-        return new ThreadEventLoop("node");
+    public EventLoop newLoop(Transport transport) {
+        return transport instanceof QuicTransport quic
+                ? new ThreadEventLoop(quic.thread())
+                : new ThreadEventLoop("node");
     }
 
     @Override

@@ -181,7 +181,7 @@ public final class SimulatedNode {
         }
 
         @Override
-        public EventLoop newLoop() {
+        public EventLoop newLoop(Transport transport) {
             return new Loop(machine, machine.newThread());
         }
 

@@ -57,8 +57,8 @@ final class TestHost implements Host {
     }
 
     @Override
-    public EventLoop newLoop() {
-        EventLoop made = new HurriedLoop(process.newLoop());
+    public EventLoop newLoop(Transport transport) {
+        EventLoop made = new HurriedLoop(process.newLoop(transport));
         loop.set(made);
         return made;
     }

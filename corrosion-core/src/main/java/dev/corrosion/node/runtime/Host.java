@@ -21,8 +21,8 @@ public interface Host {
 
     Clock clock();
 
-    /** Creates the event loop. The node closes it. */
-    EventLoop newLoop();
+    /** Creates the event loop, which may share the thread of the transport. The node closes both. */
+    EventLoop newLoop(Transport transport);
 
     /** Creates a random generator. Each component gets its own, since a shared {@link Random} is slow. */
     Random newRandom();

@@ -4,6 +4,7 @@ import dev.corrosion.internal.Threads;
 import dev.corrosion.store.ThreadActivity;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -15,12 +16,18 @@ public final class ThreadEventLoop implements EventLoop {
 
     private static final Logger log = LoggerFactory.getLogger(ThreadEventLoop.class);
 
-    private final ScheduledThreadPoolExecutor executor;
+    private final ScheduledExecutorService executor;
     private final ThreadActivity occupation = new ThreadActivity();
 
     public ThreadEventLoop(String name) {
-        executor = new ScheduledThreadPoolExecutor(1, Threads.named("corrosion-" + name));
-        executor.setRemoveOnCancelPolicy(true);
+        ScheduledThreadPoolExecutor own = new ScheduledThreadPoolExecutor(1, Threads.named("corrosion-" + name));
+        own.setRemoveOnCancelPolicy(true);
+        executor = own;
+    }
+
+    /** @param executor has one thread, which ends with this loop at the latest */
+    public ThreadEventLoop(ScheduledExecutorService executor) {
+        this.executor = executor;
     }
 
     @Override
@@ -46,10 +53,18 @@ public final class ThreadEventLoop implements EventLoop {
     public Runnable scheduleRevocable(Duration delay, Runnable task) {
         try {
             ScheduledFuture<?> timer = executor.schedule(guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS);
-            return () -> timer.cancel(false);
+            return () -> cancel(timer);
         } catch (RejectedExecutionException e) {
             log.debug("Dropped a timer, because the event loop is closed");
             return () -> {};
+        }
+    }
+
+    private static void cancel(ScheduledFuture<?> timer) {
+        try {
+            timer.cancel(false);
+        } catch (RejectedExecutionException e) { // Netty removes the timer on its thread
+            log.debug("Left a timer, because the event loop is closed");
         }
     }
 

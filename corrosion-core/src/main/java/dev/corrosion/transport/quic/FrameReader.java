@@ -143,7 +143,11 @@ final class FrameReader extends ChannelInboundHandlerAdapter {
             if (failure != null) {
                 log.error("Failed to handle a frame, continuing with the next one", failure);
             }
-            EventLoops.run(context.executor(), () -> delivered(context));
+            if (context.executor().inEventLoop() && draining) {
+                delivering = false;
+            } else { // a task of the node on this thread must not get the next frame while it completes the last
+                EventLoops.submit(context.executor(), () -> delivered(context));
+            }
         });
     }
 

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -298,6 +299,11 @@ public final class QuicTransport implements Transport {
     public TransportLinks links() {
         TransportStats stats = counters.snapshot();
         return new TransportLinks(stats.connections(), stats.connectionsOpened(), stats.handshakesFailed());
+    }
+
+    /** Returns the thread of this transport, for tasks that do not block. It ends when the transport is closed. */
+    public ScheduledExecutorService thread() {
+        return sockets.loop();
     }
 
     /** Returns the current counters. */
