@@ -55,7 +55,10 @@ public interface ApiRequest {
         return null;
     }
 
-    /** Returns the event loop that serves the request and can write its response; null if there is none. */
+    /**
+     * Returns the event loop that serves the request and can write its response; null if there is none. A chain of its
+     * tasks does not keep it from other connections.
+     */
     default @Nullable Executor eventLoop() {
         return null;
     }

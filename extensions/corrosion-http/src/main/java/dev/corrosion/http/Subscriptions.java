@@ -19,9 +19,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+import reactor.util.context.Context;
 
 /** {@code POST /v1/subscriptions} and {@code GET /v1/subscriptions/{id}}: streams the rows of a query and their changes. */
 final class Subscriptions {
@@ -45,11 +49,21 @@ final class Subscriptions {
      *
      * @param from ID of the last change that the client has received; null or 0 to begin with the current rows
      * @param skipRows whether to omit the current rows
+     * @param loop event loop of the connection, if there is one
      */
-    private record Start(@Nullable Long from, boolean skipRows) {
+    private record Start(
+            @Nullable Long from, boolean skipRows, @Nullable Executor loop) {
 
         static Start of(ApiRequest request) {
-            return new Start(Parameters.number(request, "from"), Parameters.flag(request, "skip_rows"));
+            return new Start(
+                    Parameters.number(request, "from"), Parameters.flag(request, "skip_rows"), request.eventLoop());
+        }
+
+        /** Has the events delivered on the thread that writes them, which saves a hand-over. */
+        Flux<SubscriptionEvent> onLoop(Flux<SubscriptionEvent> events) {
+            return loop == null
+                    ? events
+                    : events.contextWrite(Context.of(Scheduler.class, Schedulers.fromExecutor(loop)));
         }
 
         /** Returns the ID of the last change that the client has received, or 0 to begin with the current rows. */
@@ -93,7 +107,7 @@ final class Subscriptions {
         }
         // Subscribing is the only way to find the ID of a query. The query is kept for a while after its last
         // subscriber has left.
-        return first(caller, query, fresh())
+        return first(caller, query, fresh(), start)
                 .flatMap(found -> {
                     found.stop().run();
                     return open(caller, query, fresh().from(id(found), start.change()), start);
@@ -123,7 +137,7 @@ final class Subscriptions {
         return Mono.defer(() -> {
             Gate.Place permit = streams.enter();
             long startNanos = System.nanoTime();
-            return first(caller, query, subscriptionOptions)
+            return first(caller, query, subscriptionOptions, start)
                     .map(started -> Responses.events(
                             headers(query, id(started)),
                             lines(started, start, startNanos)
@@ -136,10 +150,10 @@ final class Subscriptions {
 
     /** Waits for the columns, since errors in the query are known by then. */
     private Mono<FirstEvent.Begun<SubscriptionEvent>> first(
-            Caller caller, Statement query, SubscriptionOptions subscriptionOptions) {
+            Caller caller, Statement query, SubscriptionOptions subscriptionOptions, Start start) {
         return workers.call(() -> {
                     authorizer.require(caller, query);
-                    return FirstEvent.of(corrosion.subscribe(query, subscriptionOptions));
+                    return FirstEvent.of(start.onLoop(corrosion.subscribe(query, subscriptionOptions)));
                 })
                 .flatMap(started -> started) // on the worker thread, since subscribing reads the database
                 .switchIfEmpty(Mono.error(() -> ApiException.overloaded("the node is shutting down")))

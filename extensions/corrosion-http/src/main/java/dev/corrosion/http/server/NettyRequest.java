@@ -3,10 +3,12 @@ package dev.corrosion.http.server;
 import dev.corrosion.http.ApiRequest;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -48,7 +50,15 @@ record NettyRequest(
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // like execute
     public Executor eventLoop() {
-        return content.eventLoop();
+        EventExecutor loop = content.eventLoop();
+        return task -> {
+            if (loop.inEventLoop()) {
+                loop.schedule(task, 0, TimeUnit.NANOSECONDS); // unlike other tasks, timers wait for the next I/O
+            } else {
+                loop.execute(task);
+            }
+        };
     }
 }
