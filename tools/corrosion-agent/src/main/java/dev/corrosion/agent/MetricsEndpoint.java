@@ -30,7 +30,7 @@ final class MetricsEndpoint implements ApiExtension, AutoCloseable {
 
     private final CorrosionDatabases databases;
     private final List<MeterBinder> others;
-    private final JvmGcMetrics collections = new JvmGcMetrics();
+    private @Nullable JvmGcMetrics collections;
     private @Nullable PrometheusMeterRegistry registry;
 
     /** @param others meters in addition to those of the node and its process */
@@ -66,6 +66,7 @@ final class MetricsEndpoint implements ApiExtension, AutoCloseable {
             new ProcessorMetrics().bindTo(known);
             new UptimeMetrics().bindTo(known);
             new FileDescriptorMetrics().bindTo(known);
+            collections = new JvmGcMetrics();
             collections.bindTo(known);
             for (MeterBinder other : others) {
                 other.bindTo(known);
@@ -77,8 +78,8 @@ final class MetricsEndpoint implements ApiExtension, AutoCloseable {
 
     @Override
     public synchronized void close() {
-        collections.close();
-        if (registry != null) {
+        if (collections != null && registry != null) {
+            collections.close();
             registry.close();
         }
     }
