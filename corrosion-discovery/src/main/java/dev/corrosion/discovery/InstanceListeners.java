@@ -1,12 +1,11 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.discovery.CorrosionDiscovery.Listening;
-import dev.corrosion.internal.Threads;
+import dev.corrosion.internal.Pool;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +64,7 @@ final class InstanceListeners {
         Worker(String serviceId, Consumer<List<ServiceInstance>> listener) {
             this.serviceId = serviceId;
             this.listener = listener;
-            this.thread = Executors.newSingleThreadExecutor(Threads.named("corrosion-discovery-" + serviceId));
+            this.thread = new Pool("corrosion-discovery-" + serviceId, 1, 1);
         }
 
         synchronized void follow(Flux<List<ServiceInstance>> instances) {

@@ -1,11 +1,11 @@
 package dev.corrosion.discovery.consul;
 
 import dev.corrosion.discovery.catalog.Catalog;
-import dev.corrosion.discovery.catalog.DaemonThreads;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.consul.Answers.Answer;
 import dev.corrosion.discovery.consul.Answers.Lookup;
 import dev.corrosion.http.ApiResponse;
+import dev.corrosion.internal.Pool;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -161,7 +161,7 @@ final class BlockingQueries {
 
         /** @param delay time for which changes are gathered */
         Evaluator(String name, Duration delay) {
-            this.scheduler = DaemonThreads.scheduler(name, 1);
+            this.scheduler = Pool.scheduler(name, 1);
             this.delayNanos = delay.toNanos();
         }
 

@@ -1,6 +1,6 @@
 package dev.corrosion.discovery.eureka;
 
-import dev.corrosion.discovery.catalog.DaemonThreads;
+import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +17,7 @@ final class RepeatedTask {
 
     private final String purpose;
     private final Callable<Duration> task;
-    private final Scheduler thread = DaemonThreads.scheduler("corrosion-eureka", 1);
+    private final Scheduler thread = Pool.scheduler("corrosion-eureka", 1);
 
     /** Identifies the runs since the last start. A stop does not interrupt a transaction. */
     private volatile Object generation = new Object();

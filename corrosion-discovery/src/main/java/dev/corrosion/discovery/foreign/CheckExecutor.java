@@ -1,14 +1,18 @@
 package dev.corrosion.discovery.foreign;
 
-import dev.corrosion.discovery.catalog.DaemonThreads;
+import dev.corrosion.internal.Pool;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.channels.AsynchronousSocketChannel;
-import java.nio.channels.CompletionHandler;
+import java.net.InetAddress;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -22,9 +26,9 @@ class CheckExecutor {
     private static final int TOO_MANY_REQUESTS = 429;
 
     /** Looks up host names, which blocks. */
-    private final Scheduler resolver = DaemonThreads.scheduler("corrosion-check-names", 16);
+    private final Scheduler resolver = Pool.scheduler("corrosion-check-names", 16);
 
-    /** Event loop for HTTP connections, created for the first one. */
+    /** Event loop for the connections, created for the first one. */
     private @Nullable EventLoopGroup eventLoop;
 
     /**
@@ -86,44 +90,38 @@ class CheckExecutor {
     }
 
     private CompletableFuture<Result> execute(CheckKind.Tcp check) {
-        return CompletableFuture.completedFuture(check).thenComposeAsync(CheckExecutor::connect, resolver::schedule);
+        EventLoopGroup loop = eventLoop();
+        return CompletableFuture.completedFuture(check)
+                .thenComposeAsync(same -> connect(check, loop), resolver::schedule);
     }
 
-    private static CompletableFuture<Result> connect(CheckKind.Tcp check) {
+    @SuppressWarnings("FutureReturnValueIgnored") // the result has every failure that matters
+    private static CompletableFuture<Result> connect(CheckKind.Tcp check, EventLoopGroup loop) {
         String target = "TCP " + check.host() + ":" + check.port();
-        CompletableFuture<Result> result = new CompletableFuture<>();
+        CompletableFuture<Result> result = new CompletableFuture<Result>()
+                .completeOnTimeout(
+                        new Result(CheckStatus.CRITICAL, target + ": connection timed out after " + check.timeout()),
+                        check.timeout().toMillis(),
+                        TimeUnit.MILLISECONDS);
         try {
-            AsynchronousSocketChannel channel = AsynchronousSocketChannel.open();
-            CompletableFuture<Result> closing = result.whenComplete((done, failure) -> close(channel));
-            result.completeOnTimeout(
-                    new Result(CheckStatus.CRITICAL, target + ": connection timed out after " + check.timeout()),
-                    check.timeout().toMillis(),
-                    TimeUnit.MILLISECONDS);
-            channel.connect(new InetSocketAddress(check.host(), check.port()), null, new CompletionHandler<>() {
-                @Override
-                public void completed(Void nothing, @Nullable Object attachment) {
-                    result.complete(new Result(CheckStatus.PASSING, target + ": connected"));
-                }
-
-                @Override
-                public void failed(Throwable failure, @Nullable Object attachment) {
-                    result.complete(CheckExecutor.failed(target, failure));
-                }
-            });
-            return closing;
+            ChannelFuture connecting = new Bootstrap()
+                    .group(loop)
+                    .channel(NioSocketChannel.class)
+                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
+                    .option(ChannelOption.AUTO_READ, false)
+                    .handler(new ChannelInboundHandlerAdapter())
+                    .connect(InetAddress.getByName(check.host()), check.port());
+            result.thenRun(connecting.channel()::close);
+            connecting.addListener(done -> result.complete(
+                    done.isSuccess()
+                            ? new Result(CheckStatus.PASSING, target + ": connected")
+                            : failed(
+                                    target,
+                                    Objects.requireNonNullElse(done.cause().getCause(), done.cause()))));
         } catch (IOException | RuntimeException e) {
             result.complete(failed(target, e));
-            return result;
         }
-    }
-
-    private static void close(AsynchronousSocketChannel channel) {
-        try {
-            channel.close();
-        } catch (IOException e) {
-            // No data has been written, so none is lost.
-            throw new CompletionException(e);
-        }
+        return result;
     }
 
     private static Result failed(String target, @Nullable Throwable failure) {

@@ -3,8 +3,8 @@ package dev.corrosion.discovery.foreign;
 import dev.corrosion.Corrosion;
 import dev.corrosion.WriteResult;
 import dev.corrosion.discovery.CatalogTables;
-import dev.corrosion.discovery.catalog.DaemonThreads;
 import dev.corrosion.discovery.catalog.SteadyClock;
+import dev.corrosion.internal.Pool;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -48,10 +48,10 @@ public final class ForeignRegistry implements SmartLifecycle {
                 corrosion,
                 new RunningChecks(
                         new CheckExecutor(),
-                        DaemonThreads.scheduler("corrosion-check-timer", 1),
+                        Pool.scheduler("corrosion-check-timer", 1),
                         SteadyClock.start(),
                         new Random()),
-                DaemonThreads.scheduler("corrosion-registrations", 1),
+                Pool.scheduler("corrosion-registrations", 1),
                 Clock.systemUTC());
     }
 

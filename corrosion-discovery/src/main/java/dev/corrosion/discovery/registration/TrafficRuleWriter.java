@@ -11,7 +11,6 @@ import dev.corrosion.client.traffic.Target.Instance;
 import dev.corrosion.client.traffic.TrafficRule;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.catalog.Columns;
-import dev.corrosion.discovery.catalog.DaemonThreads;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.sql.MemberQueries;
 import java.time.Duration;
@@ -65,7 +64,7 @@ public final class TrafficRuleWriter implements AutoCloseable {
     }
 
     private final Corrosion corrosion;
-    private final Scheduler scheduler = DaemonThreads.scheduler("corrosion-traffic-rules", 1);
+    private final Scheduler scheduler = Pool.scheduler("corrosion-traffic-rules", 1);
     private final Set<Cause> scheduled = ConcurrentHashMap.newKeySet();
     private final Disposable.Swap instanceUpdates = Disposables.swap();
     private final Disposable.Composite tasks = Disposables.composite(instanceUpdates);

@@ -22,6 +22,7 @@ import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.Pool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -267,7 +268,7 @@ public final class CorrosionClient implements Corrosion {
                 }))
                 .timeout(Mono.delay(link.requestTimeout()))
                 .onErrorMap(TimeoutException.class, e -> noAnswer(link.requestTimeout(), e))
-                .publishOn(Schedulers.boundedElastic(), 4)
+                .publishOn(Pool.elastic(), 4)
                 .concatMapIterable(Operation.Rows::rows, 1);
     }
 
@@ -356,7 +357,7 @@ public final class CorrosionClient implements Corrosion {
                     link.requireConnection()
                             .flatMapMany(
                                     open -> ResultStream.of(open, new Operation.Backup(), Operation.BackupPart.class))
-                            .publishOn(Schedulers.boundedElastic(), BACKUP_PARTS)
+                            .publishOn(Pool.elastic(), BACKUP_PARTS)
                             .doOnNext(file::add)
                             .then(Mono.fromSupplier(file::complete)),
                     MAX_BACKUP);

@@ -64,7 +64,7 @@ public final class Pool extends AbstractExecutorService {
         this.maxTasks = (long) threads + queued;
     }
 
-    /** Returns a scheduler with a pool of its own, which need not be disposed. Callers limit the number of tasks. */
+    /** Returns a scheduler whose tasks never queue behind those of others. It need not be disposed. Callers limit the number of tasks. */
     public static Scheduler scheduler(String name, int threads) {
         return new Pool(name, threads, Integer.MAX_VALUE).asScheduler();
     }

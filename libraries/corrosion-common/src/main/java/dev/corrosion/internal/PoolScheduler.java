@@ -1,11 +1,12 @@
 package dev.corrosion.internal;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
-import reactor.core.Disposables;
 import reactor.core.Exceptions;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -27,7 +28,7 @@ final class PoolScheduler implements Scheduler, Scheduler.Worker {
     }
 
     private final Pool pool;
-    private final Disposable.Composite tasks = Disposables.composite();
+    private final Set<Task> tasks = ConcurrentHashMap.newKeySet(1);
 
     PoolScheduler(Pool pool) {
         this.pool = pool;
@@ -46,7 +47,9 @@ final class PoolScheduler implements Scheduler, Scheduler.Worker {
     @Override
     public Disposable schedulePeriodically(Runnable action, long delay, long period, TimeUnit unit) {
         Task task = new Task(Schedulers.onSchedule(action), unit.toNanos(period));
-        if (!tasks.add(task)) {
+        tasks.add(task); // before the pool is asked; dispose() does both in the opposite order
+        if (isDisposed()) {
+            task.dispose();
             throw Exceptions.failWithRejected();
         }
         task.runIn(unit.toNanos(delay));
@@ -60,13 +63,13 @@ final class PoolScheduler implements Scheduler, Scheduler.Worker {
 
     @Override
     public void dispose() {
-        tasks.dispose();
         pool.shutdownNow();
+        tasks.forEach(Task::dispose);
     }
 
     @Override
     public boolean isDisposed() {
-        return tasks.isDisposed();
+        return pool.isShutdown();
     }
 
     private final class Task implements Runnable, Disposable {
@@ -103,7 +106,7 @@ final class PoolScheduler implements Scheduler, Scheduler.Worker {
                     current.run();
                 }
             } finally {
-                if (periodNanos < 0) {
+                if (periodNanos < 0 || pool.isShutdown()) {
                     dispose();
                 } else {
                     runIn(periodNanos);

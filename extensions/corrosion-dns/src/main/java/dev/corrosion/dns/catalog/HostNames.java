@@ -1,7 +1,7 @@
 package dev.corrosion.dns.catalog;
 
 import dev.corrosion.dns.zone.HostLookup;
-import dev.corrosion.internal.Threads;
+import dev.corrosion.internal.Pool;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
@@ -9,9 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -23,13 +20,11 @@ final class HostNames implements HostLookup, AutoCloseable {
     /** Maximum number of lookups at a time, since those that fail take seconds. */
     private static final int THREADS = 4;
 
-    private static final long IDLE_SECONDS = 5;
-
     private final Resolver resolver;
     private final Consumer<String> changed;
     private final Map<String, List<byte[]>> addresses = new ConcurrentHashMap<>();
     private final Set<String> running = ConcurrentHashMap.newKeySet();
-    private final ThreadPoolExecutor threads;
+    private final Pool threads = new Pool("corrosion-dns-hosts", THREADS, Integer.MAX_VALUE); // one task for each name
 
     /** Finds the addresses of a host name; may take seconds. */
     @FunctionalInterface
@@ -42,15 +37,6 @@ final class HostNames implements HostLookup, AutoCloseable {
     HostNames(Resolver resolver, Consumer<String> changed) {
         this.resolver = resolver;
         this.changed = changed;
-        this.threads = new ThreadPoolExecutor(
-                THREADS,
-                THREADS,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                Threads.named("corrosion-dns-hosts"),
-                new ThreadPoolExecutor.DiscardPolicy()); // after close()
-        threads.allowCoreThreadTimeOut(true);
     }
 
     @Override
@@ -74,8 +60,8 @@ final class HostNames implements HostLookup, AutoCloseable {
         hosts.forEach(this::lookUp);
     }
 
-    private void lookUp(String host) {
-        if (running.add(host)) {
+    private synchronized void lookUp(String host) {
+        if (!threads.isShutdown() && running.add(host)) {
             threads.execute(() -> {
                 try {
                     update(host, resolver.resolve(host));
@@ -97,7 +83,7 @@ final class HostNames implements HostLookup, AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         threads.shutdownNow();
     }
 }
