@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,9 @@ final class QueryUpdater {
     private final Supplier<Map<ActorId, Long>> applied;
     private final SerialExecutor lane;
     private final AtomicBoolean scheduled = new AtomicBoolean();
+
+    /** Called when the maintained queries have reached the same commit and have told their subscribers. */
+    final Set<Runnable> afterStep = new CopyOnWriteArraySet<>();
 
     /** Work for the next step. Guarded by itself. */
     private final List<Arrival> arrivals = new ArrayList<>();
@@ -263,8 +268,8 @@ final class QueryUpdater {
             return;
         }
         Step step = new Step();
-        if (!followWithoutReading(step)) {
-            read(step);
+        if ((followWithoutReading(step) || read(step)) && step.concerned) {
+            afterStep.forEach(Runnable::run);
         }
         if (!step.concerned) {
             engine.pause().accept(REST);
@@ -321,13 +326,15 @@ final class QueryUpdater {
         }
     }
 
-    private void read(Step step) {
+    /** Returns whether all queries have followed. */
+    private boolean read(Step step) {
         try {
             engine.database().readBetweenCommits(() -> take(step), snapshot -> {
                 step.snapshot = snapshot;
                 follow(step);
                 return step;
             });
+            return true;
         } catch (DatabaseClosedException e) {
             log.debug("The database is closed; subscriptions are no longer updated");
         } catch (RuntimeException e) {
@@ -335,6 +342,7 @@ final class QueryUpdater {
             putBack(step);
             engine.timer().accept(PAUSE, this::changed);
         }
+        return false;
     }
 
     /** Must be called between two commits. */

@@ -155,7 +155,8 @@ public final class Subscriptions implements AutoCloseable {
 
     /**
      * See {@link dev.corrosion.Corrosion#subscribe}. A subscriber that never blocks may save a hand-over with a {@link
-     * Scheduler} of its own, in its context under that class.
+     * Scheduler} of its own, in its context under that class. If that runs tasks at once, a {@link Runnable} in the context
+     * tells it when all of its maintained queries have reached the same commit.
      */
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
         Flux<SubscriptionEvent> events = open(statement, options, (query, sink) -> {
@@ -163,6 +164,14 @@ public final class Subscriptions implements AutoCloseable {
             sink.onRequest(n -> subscriber.wake());
             return subscriber;
         });
+        return Flux.deferContextual(context -> {
+            Optional<Runnable> afterStep = context.getOrEmpty(Runnable.class);
+            afterStep.ifPresent(following.afterStep::add);
+            return deliver(events).doFinally(signal -> afterStep.ifPresent(following.afterStep::remove));
+        });
+    }
+
+    private <E> Flux<E> deliver(Flux<E> events) {
         return Flux.deferContextual(context ->
                 events.publishOn(context.<Scheduler>getOrEmpty(Scheduler.class).orElse(subscribers), PREFETCH));
     }
@@ -207,7 +216,7 @@ public final class Subscriptions implements AutoCloseable {
                         Exceptions::isOverflow,
                         e -> new SubscriptionLagException("more than " + MAX_UPDATES + " updates of " + table
                                 + " wait for a subscriber: take them faster, or subscribe again"))
-                .publishOn(subscribers, PREFETCH);
+                .transform(this::deliver);
     }
 
     /** See {@link dev.corrosion.Corrosion#explain}. */

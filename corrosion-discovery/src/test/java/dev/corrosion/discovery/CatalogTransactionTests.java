@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.spring.LiveStreams;
 import java.nio.file.Path;
@@ -13,19 +14,25 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cloud.client.ServiceInstance;
 
 /** The catalogue in memory shows an instance and its checks as one transaction has left them. */
 class CatalogTransactionTests {
 
-    @Test
-    void instanceWithCriticalCheckIsNeverCallable(@TempDir Path directory) {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void instanceWithCriticalCheckIsNeverCallable(boolean joinedInMemory, @TempDir Path directory) {
         try (Corrosion node = Corrosion.open(CorrosionOptions.builder()
                         .database(directory.resolve("data.db"))
                         .schema(CatalogTables.SCHEMA.sql())
                         .port(0)
                         .build());
-                CorrosionDiscovery discovery = new CorrosionDiscovery(node, new LiveStreams())) {
+                LiveCatalog catalog =
+                        joinedInMemory ? LiveCatalog.complete(node) : LiveCatalog.ofNamespace(node, "default");
+                CorrosionDiscovery discovery =
+                        new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT, catalog)) {
             List<ServiceInstance> called = new CopyOnWriteArrayList<>();
             discovery.addImmediateListener(event -> called.addAll(discovery.instances("web")));
             for (int i = 0; i < 30; i++) {
@@ -40,10 +47,11 @@ class CatalogTransactionTests {
             }
             assertThat(called).isEmpty();
             assertThat(node.status().subscriptions())
-                    .filteredOn(subscription -> subscription.tables().contains("services"))
+                    .filteredOn(subscription -> subscription.tables().contains("services")
+                            || subscription.tables().contains("checks"))
                     .as("maintained, not run again after each change")
-                    .singleElement()
-                    .matches(subscription -> subscription.tier() < 4);
+                    .hasSize(joinedInMemory ? 2 : 1)
+                    .allMatch(subscription -> subscription.tier() < 4);
         }
     }
 

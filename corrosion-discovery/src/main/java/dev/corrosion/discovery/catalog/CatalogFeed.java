@@ -6,6 +6,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.sql.MemberQueries;
 import java.time.Duration;
 import java.util.Arrays;
@@ -21,7 +22,7 @@ import reactor.core.publisher.Flux;
 import reactor.util.retry.Retry;
 
 /**
- * Reads the catalogue and follows its changes: instances from the database, and members from the memory of the node. One query has the instances
+ * Reads the catalogue and follows its changes: instances from the database, and members from the memory of the node. Instances change together
  * with their checks, so that none is callable between the arrival of its row and that of its critical check.
  */
 final class CatalogFeed {
@@ -37,11 +38,23 @@ final class CatalogFeed {
             + " AND (" + CatalogTables.CRITICAL + " OR " + Columns.IS_RULE + ")"
             + " WHERE s.namespace = ? GROUP BY s.instance_id";
 
+    private static final String ALL_COLUMNS = COLUMNS + ", namespace, registered_at, updated_at";
+
     /** Without this order of the checks, the whole query would run after each change. */
-    private static final String COMPLETE = select(COLUMNS + ", namespace, registered_at, updated_at")
-            + ", json_group_array(" + Columns.CHECK + " ORDER BY " + Columns.CHECK + ")"
-            + " FILTER (WHERE c.check_id IS NOT NULL) AS checks"
+    private static final String CHECKS = ", json_group_array(" + Columns.CHECK + " ORDER BY " + Columns.CHECK + ")"
+            + " FILTER (WHERE c.check_id IS NOT NULL) AS checks";
+
+    private static final String COMPLETE = select(ALL_COLUMNS) + CHECKS
             + " FROM services s LEFT JOIN checks c ON c.instance_id = s.instance_id GROUP BY s.instance_id";
+
+    static final Row NO_CHECKS = Row.of(
+            List.of("instance_id", "critical", "share", "rule", "rule_group", "checks"),
+            "",
+            0L,
+            null,
+            null,
+            null,
+            "[]");
 
     private final Corrosion corrosion;
     private final @Nullable String namespace;
@@ -107,6 +120,19 @@ final class CatalogFeed {
                         .doBeforeRetry(retry -> onFailure.accept(retry.failure())));
     }
 
+    private Flux<RowChanges> instances() {
+        // Only a node in this process reports the end of a step.
+        return hasAllNamespaces() && corrosion instanceof WriteSubmitter
+                ? JoinedRows.subscribe(
+                        corrosion,
+                        Statement.of("SELECT instance_id, " + ALL_COLUMNS + " FROM services"),
+                        Statement.of("SELECT c.instance_id, " + Columns.RULE + CHECKS
+                                + " FROM checks c GROUP BY c.instance_id"),
+                        List.of(("instance_id, " + ALL_COLUMNS + ", critical, share, rule, rule_group, checks")
+                                .split(", ")))
+                : RowChanges.subscribe(corrosion, services);
+    }
+
     private Flux<List<Row>> members() {
         return hasAllNamespaces() ? NodeRows.live(corrosion) : corrosion.live(MemberQueries.STATES);
     }
@@ -118,7 +144,7 @@ final class CatalogFeed {
         private final Map<ActorId, Long> versions = new HashMap<>();
 
         Flux<Update> updates() {
-            Flux<Runnable> instances = RowChanges.subscribe(corrosion, services).map(step -> () -> apply(step));
+            Flux<Runnable> instances = instances().map(step -> () -> apply(step));
             Flux<Runnable> nodes = members().map(rows -> () -> builder.applyMembers(rows));
             // Live queries do not complete when the node stops.
             Flux<Runnable> rows = instances.concatWith(Flux.error(RowChanges.NodeStoppedException::new));

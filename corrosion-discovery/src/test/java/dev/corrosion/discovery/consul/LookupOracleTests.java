@@ -140,10 +140,11 @@ class LookupOracleTests {
                 await().untilAsserted(() -> assertEqualsViews(node, catalog, description));
             }
             assertThat(node.status().subscriptions())
-                    .filteredOn(subscription -> subscription.tables().contains("services"))
+                    .filteredOn(subscription -> subscription.tables().contains("services")
+                            || subscription.tables().contains("checks"))
                     .as("maintained, not run again after each change")
-                    .singleElement()
-                    .matches(subscription -> subscription.tier() < 4);
+                    .hasSize(2)
+                    .allMatch(subscription -> subscription.tier() < 4);
         }
     }
 
