@@ -36,7 +36,8 @@ public final class ForeignMirror {
         wanted.forEach((id, service) -> {
             // An instance that has moved to the API of this node wins over its copy.
             if (!table.isTaken(id)) {
-                table.write(table.toPut(id, ServiceColumns.of(LocalService.of(service), null), started, check -> ""));
+                table.write(table.toPut(
+                        id, ServiceColumns.of(LocalService.of(service), null), started, false, check -> ""));
             }
         });
     }

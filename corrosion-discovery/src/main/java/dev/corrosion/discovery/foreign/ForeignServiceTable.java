@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
+import dev.corrosion.client.traffic.TrafficRule;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.foreign.ServiceColumns.Values;
 import java.nio.charset.StandardCharsets;
@@ -76,16 +77,6 @@ final class ForeignServiceTable {
                 "SELECT " + columns + " FROM services WHERE node_id = ? AND source = ?", nodeId(), source));
     }
 
-    /** Costs less than to ask for the columns of rows that do not exist. */
-    private boolean hasRows(String id) {
-        return !corrosion
-                .query(Statement.of(
-                        "SELECT 1 FROM services WHERE instance_id = ? UNION ALL SELECT 1 FROM checks WHERE instance_id = ?",
-                        instanceId(id),
-                        instanceId(id)))
-                .isEmpty();
-    }
-
     private List<Row> rows(String table, String id) {
         String own = table.equals("checks") ? " AND NOT " + Columns.IS_RULE : "";
         return corrosion.query(
@@ -96,20 +87,24 @@ final class ForeignServiceTable {
      * Returns the statements that give the rows of an instance the wanted values; none if they have them.
      *
      * @param started start of this run of the node
+     * @param isNew whether it is unlikely to have rows, so that writing all of them costs less than to look
      * @param outputs output by check ID; written with another change of the check, or as a {@linkplain #isNewReason new reason}
      */
-    List<Statement> toPut(String id, ServiceColumns wanted, Instant started, Function<String, String> outputs) {
+    List<Statement> toPut(
+            String id, ServiceColumns wanted, Instant started, boolean isNew, Function<String, String> outputs) {
         List<Statement> statements = new ArrayList<>();
         Map<String, Object> service = owned(id, wanted.service());
         service.put("node_started", started.toEpochMilli());
         service.put("source", source);
-        boolean known = hasRows(id);
-        if (!known || rows("services", id).stream().noneMatch(row -> has(row, service))) {
+        if (isNew || rows("services", id).stream().noneMatch(row -> has(row, service))) {
             service.put("registered_at", clock.millis());
             statements.add(upsert("services", service));
         }
         Map<String, Row> present = new HashMap<>();
-        if (known) {
+        if (isNew) {
+            statements.add(Statement.of(
+                    "DELETE FROM checks WHERE instance_id = ? AND check_id <> ?", instanceId(id), TrafficRule.CHECK));
+        } else {
             rows("checks", id).forEach(row -> present.put(String.valueOf(row.get("check_id")), row));
         }
         for (Map<String, Object> columns : wanted.checks()) {

@@ -26,6 +26,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+import reactor.util.context.Context;
 
 /**
  * Keeps the rows of this node's instances equal to its {@link LocalServices}, whichever of the two has changed. Only this
@@ -69,6 +71,9 @@ final class RowPublisher {
 
     /** Recent transactions that have left all of their rows as they should be. Used by the running batch. */
     private final Set<WriteId> ownWrites = new LinkedHashSet<>();
+
+    /** Instances whose rows have been written or compared. Used by the running batch. */
+    private final Set<String> known = new HashSet<>();
 
     private record WriteId(@Nullable ActorId actor, long version) {}
 
@@ -151,6 +156,7 @@ final class RowPublisher {
                 corrosion.actorId().toString());
         subscription.update(Flux.defer(() ->
                         Flux.merge(corrosion.updates("services"), corrosion.updates("checks"), corrosion.live(address)))
+                .contextWrite(Context.of(Scheduler.class, Schedulers.immediate())) // most updates are of other nodes
                 .doFinally(signal -> subscription.dispose())
                 .subscribe(this::observed, e -> log.debug("Watching the rows again within {}", COMPARE_INTERVAL, e)));
         return true;
@@ -260,7 +266,12 @@ final class RowPublisher {
         List<Statement> statements = new ArrayList<>();
         for (String id : batch.ids) {
             Optional<ServiceColumns> wanted = local.checkpoint(id);
-            statements.addAll(wanted.isEmpty() ? table.toRemove(id) : table.toPut(id, wanted.get(), run, this::output));
+            if (wanted.isEmpty()) {
+                known.remove(id);
+                statements.addAll(table.toRemove(id));
+            } else {
+                statements.addAll(table.toPut(id, wanted.get(), run, known.add(id) && !batch.all, this::output));
+            }
         }
         Optional<WriteResult> written = table.write(statements);
         if (!statements.removeIf(ForeignServiceTable::setsOutput)) {

@@ -1,0 +1,95 @@
+package dev.corrosion.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionOptions;
+import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.discovery.foreign.ForeignRegistry;
+import dev.corrosion.discovery.foreign.ForeignService;
+import dev.corrosion.spring.LiveStreams;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.mockito.AdditionalAnswers;
+import org.mockito.Mockito;
+import reactor.core.scheduler.Schedulers;
+import reactor.test.scheduler.VirtualTimeScheduler;
+
+/** Limits for the work that discovery adds to a write, in calls and tasks, since processor time differs between machines. */
+class RegistrationWorkTests {
+
+    private static final int REGISTRATIONS = 100;
+    private static final String HOOK = "hand-overs";
+
+    @Test
+    void registrationIsOneTransactionAndOneHandOverToTheCatalogue(@TempDir Path directory) {
+        try (Corrosion node = Corrosion.open(CorrosionOptions.builder()
+                        .database(directory.resolve("data.db"))
+                        .schema(CatalogTables.SCHEMA.sql())
+                        .host("127.0.0.1")
+                        .port(0)
+                        .build());
+                LiveCatalog catalog = LiveCatalog.complete(node);
+                CorrosionDiscovery discovery =
+                        new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT, catalog)) {
+            Corrosion counted = Mockito.mock(Corrosion.class, AdditionalAnswers.delegatesTo(node));
+            ForeignRegistry registry =
+                    new ForeignRegistry(counted, VirtualTimeScheduler.create(), Clock.systemUTC(), new Random(1));
+            registry.start();
+            register(registry, catalog, "first");
+            Mockito.clearInvocations(counted);
+
+            AtomicInteger handOvers = new AtomicInteger();
+            countHandOvers(handOvers);
+            try {
+                for (int i = 0; i < REGISTRATIONS; i++) {
+                    register(registry, catalog, "web-" + i);
+                }
+            } finally {
+                Schedulers.resetOnScheduleHook(HOOK);
+                registry.stop();
+            }
+
+            List<String> calls = Mockito.mockingDetails(counted).getInvocations().stream()
+                    .map(call -> call.getMethod().getName())
+                    .toList();
+            assertThat(Collections.frequency(calls, "write")).isEqualTo(REGISTRATIONS);
+            assertThat(calls).doesNotContain("query");
+            assertThat(handOvers).hasValueBetween(1, REGISTRATIONS + 10); // the start of the node may add a few
+            assertThat(discovery.instances("web")).hasSize(REGISTRATIONS + 1);
+        }
+    }
+
+    /** Counts the tasks that the thread of subscriptions schedules, and those that these schedule. */
+    private static void countHandOvers(AtomicInteger count) {
+        ThreadLocal<Boolean> caused = ThreadLocal.withInitial(() -> false);
+        Schedulers.onScheduleHook(HOOK, task -> {
+            if (!caused.get() && !Thread.currentThread().getName().startsWith("corrosion-subscriptions")) {
+                return task;
+            }
+            count.incrementAndGet();
+            return () -> {
+                caused.set(true);
+                try {
+                    task.run();
+                } finally {
+                    caused.remove();
+                }
+            };
+        });
+    }
+
+    private static void register(ForeignRegistry registry, LiveCatalog catalog, String id) {
+        var address = new ForeignService.Address("127.0.0.1", 80, "http", "", 1, List.of(), Map.of());
+        registry.register(new ForeignService(id, "web", "default", address, false, List.of()));
+        catalog.whenApplied(Objects.requireNonNull(registry.lastWrite())).block();
+    }
+}
