@@ -5,7 +5,9 @@ import java.nio.channels.FileChannel;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,6 +22,12 @@ final class WalFlusher implements AutoCloseable {
 
     /** Maximum number of waiting tasks; beyond, the writer thread waits for the disk. */
     private static final int MAX_WAITING = 8192;
+
+    /**
+     * Interval of flushes while commits overlap them, so that more versions share a flush, a frame and the transactions
+     * of the peers. A single writer that waits for its flush is not delayed.
+     */
+    static final long BUSY_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private static final Logger log = LoggerFactory.getLogger(WalFlusher.class);
 
@@ -78,12 +86,23 @@ final class WalFlusher implements AutoCloseable {
     private void work() {
         try (wal) {
             for (List<Runnable> batch = next(); !batch.isEmpty(); batch = next()) {
+                long next = System.nanoTime() + BUSY_INTERVAL_NANOS;
                 wal.force(false);
                 flushes.increment();
+                boolean busy = batch.size() > 1 || isAnyWaiting();
                 batch.forEach(WalFlusher::run);
+                while (busy && next - System.nanoTime() > 0) {
+                    LockSupport.parkNanos(next - System.nanoTime());
+                }
             }
         } catch (Throwable e) { // after an Error, too, the writer must not wait for this thread
             fail(e);
+        }
+    }
+
+    private boolean isAnyWaiting() {
+        synchronized (waiting) {
+            return !waiting.isEmpty();
         }
     }
 
