@@ -109,6 +109,7 @@ class WorkTest {
             }
         });
 
+        long snapshots = to.database().snapshots;
         Steps[] start = {Steps.of(from), Steps.of(to)};
         world.run(interval.multipliedBy(writes));
         Steps[] idle = {Steps.of(from), Steps.of(to)};
@@ -118,11 +119,28 @@ class WorkTest {
         }
 
         assertThat(events).hasSize(writes);
+        assertThat(to.database().snapshots).isEqualTo(snapshots);
         assertThat(frames[0]).isEqualTo((long) writes * (MACHINES - 1));
         // writer, flush, event loop
         assertThat(Steps.of(from).each(start[0], idle[0], writes)).isEqualTo(new Steps(3, 1, 1));
-        // transport, event loop, writer, subscriptions, writer of the journal, its flush, subscriber
+        // transport, event loop (one thread with QUIC), writer, subscriptions, writer of the journal, its flush,
+        // subscriber
         assertThat(Steps.of(to).each(start[1], idle[1], writes)).isEqualTo(new Steps(7, 2, 1));
+    }
+
+    @Test
+    void remoteWriteThatConcernsNoQueryIsNotRead() {
+        NodeRun to = receiver.process();
+        to.node().subscribe("SELECT name FROM tag WHERE name = 'other'").subscribe();
+        world.run(Duration.ofSeconds(1));
+        long snapshots = to.database().snapshots;
+        long transactions = to.transactions;
+
+        write();
+        world.run(Duration.ofSeconds(1));
+
+        assertThat(to.transactions).isGreaterThan(transactions);
+        assertThat(to.database().snapshots).isEqualTo(snapshots);
     }
 
     private record Steps(long handOvers, long transactions, long flushes) {

@@ -57,6 +57,9 @@ public final class SimulatedDatabase implements Database {
     private final ThreadActivity activity = new ThreadActivity();
     private long flushedBytes;
 
+    /** Snapshots that subscriptions have taken. */
+    public long snapshots;
+
     /** Number of checkpoints that have emptied the WAL. */
     private long generation;
 
@@ -228,6 +231,7 @@ public final class SimulatedDatabase implements Database {
 
     @Override
     public <T> T readBetweenCommits(Runnable between, ReadTask<T> task) {
+        snapshots++;
         return read(connection -> {
             between.run();
             return task.run(connection);

@@ -4,11 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.crdt.replica.IncompleteRows.Evidence;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.node.runtime.NodeCounters;
+import dev.corrosion.protocol.Changes;
 import dev.corrosion.protocol.VersionHead;
+import dev.corrosion.protocol.VersionId;
+import dev.corrosion.protocol.VersionPart;
+import dev.corrosion.protocol.Wire;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.store.WriteTask;
@@ -59,5 +67,59 @@ class ApplierTest {
             assertThat(applier.ownHeadElsewhere()).isEqualTo(7);
             assertThat(alarms).hasValue(1);
         }
+    }
+
+    @Test
+    void handsNoRowsOfRejectedVersionToSubscriptions(@TempDir Path directory) {
+        ActorId self = new ActorId(new UUID(0, 1));
+        ActorId peer = new ActorId(new UUID(0, 2));
+        Replica replica = new Replica(() -> self);
+        try (Database database = Database.open(directory.resolve("data.db"), DatabaseOptions.DEFAULTS, replica)) {
+            List<VersionPart> parts = List.of(
+                    part(peer, 1, 0, true, PackedKey.pack(List.of("valid"))),
+                    part(peer, 2, 0, false, PackedKey.pack(List.of("undone"))),
+                    part(peer, 2, 1, true, new byte[] {9}));
+
+            ApplyTransaction done = database.writeInternal(connection -> {
+                        PlainSql.execute(connection, "CREATE TABLE t (id TEXT NOT NULL PRIMARY KEY, a)");
+                        replica.schema().adopt(connection, "t");
+                        Ledger.createTables(connection);
+                        PartialVersions.createTable(connection);
+                        Ledger ledger = Ledger.load(connection, self, 0);
+                        ApplyTransaction transaction = new ApplyTransaction(
+                                connection,
+                                replica.merges(),
+                                replica.statements(),
+                                ledger,
+                                new RejectedVersions(),
+                                true);
+                        for (VersionPart part : parts) {
+                            Changes message = new Changes(List.of(part));
+                            PartialVersions.add(
+                                    connection,
+                                    peer,
+                                    part.version(),
+                                    part.fromSeq(),
+                                    part.toSeq(),
+                                    part.last(),
+                                    0,
+                                    Wire.encode(message));
+                            if (part.last()) {
+                                ReceivedVersions received = new ReceivedVersions(peer, message, null);
+                                transaction.apply(new PendingVersion(received, part, false, 0), Evidence.WHOLE, true);
+                            }
+                        }
+                        return transaction;
+                    })
+                    .join();
+
+            assertThat(done.rejected).containsOnlyKeys(new VersionId(peer, 2));
+            assertThat(done.commit.size()).isEqualTo(1);
+        }
+    }
+
+    private static VersionPart part(ActorId actor, long version, long seq, boolean last, byte[] key) {
+        Change change = new Change("t", key, "a", 1L, 1, version, actor, 1, seq, "0");
+        return new VersionPart(actor, version, seq, seq, last, List.of(change), false, false);
     }
 }
