@@ -95,8 +95,12 @@ public final class ChangedRows {
 
     /** Returns whether the changes may affect the result of a query. */
     public boolean touches(ReadSet read) {
-        return tables.entrySet().stream()
-                .anyMatch(table -> read.reads(table.getKey(), table.getValue().columns()));
+        for (String table : tables.keySet()) {
+            if (read.reads(table, Objects.requireNonNull(tables.get(table)).columns())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the last transaction that changed what a query reads, or null. */

@@ -113,7 +113,11 @@ final class DurableDelivery implements Delivery {
 
             @Override
             public long bytes() {
-                return changes.stream().mapToLong(HeapSizes::of).sum();
+                long bytes = 0;
+                for (RowChange change : changes) {
+                    bytes += HeapSizes.of(change);
+                }
+                return bytes;
             }
 
             @Override

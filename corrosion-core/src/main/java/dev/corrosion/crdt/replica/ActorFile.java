@@ -32,6 +32,7 @@ final class ActorFile implements AutoCloseable {
 
     private final FileChannel channel;
     private Content content;
+    private int length = Integer.MAX_VALUE;
 
     /**
      * @param actor actor whose versions these are
@@ -180,10 +181,12 @@ final class ActorFile implements AutoCloseable {
     }
 
     private void write(Content next, boolean toDisk) throws IOException {
-        ByteBuffer bytes = StandardCharsets.UTF_8.encode(next.text());
-        int length = bytes.remaining();
-        channel.write(bytes, 0);
-        channel.truncate(length);
+        byte[] bytes = next.text().getBytes(StandardCharsets.UTF_8);
+        channel.write(ByteBuffer.wrap(bytes), 0);
+        if (bytes.length < length) {
+            channel.truncate(bytes.length);
+        }
+        length = bytes.length;
         if (toDisk) {
             channel.force(true);
         }

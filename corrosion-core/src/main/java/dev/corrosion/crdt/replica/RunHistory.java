@@ -1,7 +1,6 @@
 package dev.corrosion.crdt.replica;
 
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,9 +23,11 @@ record RunHistory(List<Long> starts, long fork) {
     }
 
     String text() {
-        return Stream.concat(Stream.of(fork), starts.stream())
-                .map(String::valueOf)
-                .collect(Collectors.joining(" "));
+        StringBuilder text = new StringBuilder().append(fork);
+        for (long start : starts) {
+            text.append(' ').append(start);
+        }
+        return text.toString();
     }
 
     RunHistory withFork(long version) {

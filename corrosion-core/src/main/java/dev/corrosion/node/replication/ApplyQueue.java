@@ -142,8 +142,12 @@ public final class ApplyQueue {
         if (event instanceof ReceivedVersions received
                 && !received.fetched()
                 && received.message() instanceof Changes changes) {
-            List<VersionPart> parts =
-                    changes.parts().stream().filter(priority::areChangedBy).toList();
+            List<VersionPart> parts = new ArrayList<>(0);
+            for (VersionPart part : changes.parts()) {
+                if (priority.areChangedBy(part)) {
+                    parts.add(part);
+                }
+            }
             return parts.isEmpty() ? null : received.with(new Changes(parts));
         }
         return null;
@@ -263,7 +267,10 @@ public final class ApplyQueue {
     }
 
     private void apply(List<Item> batch) {
-        List<ApplyEvent> events = batch.stream().map(Item::event).toList();
+        List<ApplyEvent> events = new ArrayList<>(batch.size());
+        for (Item item : batch) {
+            events.add(item.event());
+        }
         whenWritten(applier.task(events), failure -> {
             if (failure instanceof MergeException) {
                 whenWritten(applier.task(events, true), again -> done(batch, again));

@@ -243,11 +243,13 @@ public final class LocalWriter {
             LocalTransaction transaction = replica.recorder().finish();
             guard.requireOwn(transaction.tables());
             replica.schema().roles().requireDeclared(transaction.tables());
-            WriteResult result = new WriteResult(
-                    replica.own().id(),
-                    transaction.version(),
-                    executed.stream().map(Executed::rows).toList(),
-                    executed.stream().map(Executed::returned).toList());
+            List<Long> affected = new ArrayList<>(executed.size());
+            List<List<Row>> returned = new ArrayList<>(executed.size());
+            for (Executed one : executed) {
+                affected.add(one.rows());
+                returned.add(one.returned());
+            }
+            WriteResult result = new WriteResult(replica.own().id(), transaction.version(), affected, returned);
             if (transaction.version() == 0) {
                 return new Committed(result, null, new Commit());
             }

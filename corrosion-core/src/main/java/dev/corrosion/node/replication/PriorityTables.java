@@ -1,6 +1,7 @@
 package dev.corrosion.node.replication;
 
 import dev.corrosion.Statement;
+import dev.corrosion.crdt.Change;
 import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.sql.SqlNames;
 import java.util.List;
@@ -23,15 +24,24 @@ public final class PriorityTables {
 
     /** Returns whether all statements write to them, in the plainest forms. Not for access control. */
     public boolean areWrittenBy(List<Statement> statements) {
-        return !names.isEmpty()
-                && statements.stream().allMatch(statement -> {
-                    Matcher write = WRITE.matcher(statement.sql());
-                    return write.lookingAt() && names.contains(SqlNames.lower(write.group(1)));
-                });
+        if (names.isEmpty()) {
+            return false;
+        }
+        for (Statement statement : statements) {
+            Matcher write = WRITE.matcher(statement.sql());
+            if (!write.lookingAt() || !names.contains(SqlNames.lower(write.group(1)))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     boolean areChangedBy(VersionPart part) {
-        return !names.isEmpty()
-                && part.changes().stream().anyMatch(change -> names.contains(SqlNames.lower(change.table())));
+        for (Change change : part.changes()) {
+            if (names.contains(SqlNames.lower(change.table()))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -81,7 +81,8 @@ final class RejectedVersions {
 
     /** Returns whether the gaps contain versions that were not rejected. */
     synchronized boolean isLessThan(RangeSet gaps, ActorId actor) {
-        return gaps.intersect(versions.getOrDefault(actor, RangeSet.EMPTY)).size() < gaps.size();
+        return !gaps.isEmpty()
+                && gaps.intersect(versions.getOrDefault(actor, RangeSet.EMPTY)).size() < gaps.size();
     }
 
     synchronized List<String> describe() {

@@ -161,13 +161,13 @@ public final class JournalTables implements ConnectionSetup {
                     "INSERT INTO change VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
                     query,
                     change.changeId(),
-                    change.type(),
+                    change.type().name(),
                     change.rowId(),
                     value,
                     old == null ? null : pack(old),
                     actor == null ? null : actor.bytes(),
                     change.version(),
-                    change.last());
+                    change.last() ? 1L : 0L);
             if (change.type() == SubscriptionEvent.Type.DELETE) {
                 update("DELETE FROM row WHERE query = ? AND id = ?", query, change.rowId());
             } else {

@@ -58,7 +58,7 @@ public final class SqlValues {
      * @throws IllegalArgumentException if SQLite cannot store the value exactly
      */
     public static @Nullable Object stored(@Nullable Object value) {
-        if (value instanceof String || value instanceof Long) {
+        if (value instanceof String || value instanceof Long || value instanceof byte[]) {
             return value; // the most frequent types need no lookup
         }
         Object plain = ValueClass.plain(value);
