@@ -24,9 +24,11 @@ public final class Shares {
     /** Key of the metadata that says which rule changes the traffic of an instance. */
     public static final String METADATA = "traffic-rule";
 
+    /** That of the instances which no rule names, in a service of which a rule names others. */
+    public static final Share REST = new Share("", 0, "Shares the calls that traffic rules leave to other instances");
+
     private static final int WHOLE = 10_000;
     private static final int MAX_WEIGHT = 65_535;
-    private static final Share REST = new Share("", 0, "Shares the calls that traffic rules leave to other instances");
 
     /**
      * What a rule says about an instance.

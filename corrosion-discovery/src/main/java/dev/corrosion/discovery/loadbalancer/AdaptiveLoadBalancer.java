@@ -199,8 +199,7 @@ final class AdaptiveLoadBalancer
     }
 
     synchronized List<InstanceView> instances() {
-        return chooser.listed(now()).stream()
-                .map(state -> InstanceView.of(state, chooser, now()))
-                .toList();
+        List<InstanceState> listed = chooser.listed(now());
+        return listed.stream().map(one -> InstanceView.of(one, chooser, now())).toList();
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.loadbalancer;
 
+import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.discovery.loadbalancer.InstanceState.Phase;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -28,7 +29,7 @@ import org.springframework.cloud.client.ServiceInstance;
  */
 final class Chooser {
 
-    private static final int FAILURES_IN_A_ROW = 5;
+    static final int FAILURES_IN_A_ROW = 5;
     private static final int LATE_CALLS_IN_A_ROW = 3;
 
     /** A zone keeps its calls while it has two thirds of the capacity of an average zone. */
@@ -83,7 +84,12 @@ final class Chooser {
     private List<ServiceInstance> instances = List.of();
     private List<InstanceState> listed = List.of();
     private int zones;
-    private double shareOfOtherZones;
+
+    /** Factor for the weights outside of the preferred zone; 0 while that needs no help. */
+    double shareOfOtherZones;
+
+    /** The part of their weight that the instances without a rule have. A canary shrinks with them, to keep its share. */
+    private double shareOfRest;
 
     /** Number of further instances that may be taken out. */
     private int spare;
@@ -126,12 +132,14 @@ final class Chooser {
                 state.instance = instance;
                 state.weight = 0;
                 state.local = zone == null || zone.equalsIgnoreCase(metadata(instance, "zone"));
+                String rule = metadata(instance, Shares.METADATA);
+                state.hasShareOfRule = !rule.isEmpty() && !rule.equals(Shares.REST.sentence());
                 next.add(state);
             }
             state.weight += weighted ? weight(instance) : 1;
             if (isNew) {
                 rotation.place(state, ((next.size() + offset) % all.size() + 0.5) / all.size());
-                state.startRamp(first ? InstanceState.NEVER : now);
+                state.rampStart = first ? InstanceState.NEVER : now;
             }
             zoneNames.add(metadata(instance, "zone").toLowerCase(Locale.ROOT));
         }
@@ -173,7 +181,7 @@ final class Chooser {
 
     /** One late call is not enough, since a delay of the next ones would also delay finding an instance that hangs. */
     private static boolean isSuspect(InstanceState state) {
-        return state.failures.series() > 0 || state.lateCalls.series() > 1;
+        return state.failures.series > 0 || state.lateCalls.series > 1;
     }
 
     /** Gives the place of an instance to another one, in case that each n-th call is a bad one wherever it goes. */
@@ -246,7 +254,8 @@ final class Chooser {
 
     /** A call that hangs counts against its instance as soon as it is late, and not only when it times out. */
     private void findLateCalls(long now) {
-        while (!recent.isEmpty() && (recent.element().ended || now - recent.element().start > latencies.lateAfter())) {
+        long lateAfter = Latencies.LATE * latencies.typical();
+        while (!recent.isEmpty() && (recent.element().ended || now - recent.element().start > lateAfter)) {
             Call call = recent.remove();
             if (!call.ended) {
                 onLateCall(call, now);
@@ -265,7 +274,7 @@ final class Chooser {
         if (outcome == Outcome.SUCCESS) {
             lateCalls.add(state.lateCalls, false);
         }
-        state.lateCalls.endSeries();
+        state.lateCalls.series = 0;
         badCallsInUse = 0;
         if (call.probe && !state.inUse()) {
             boolean ejected = state.phase == Phase.EJECTED;
@@ -284,7 +293,7 @@ final class Chooser {
                 badCallsInUse = FAILURES_IN_A_ROW;
                 listed.stream().filter(other -> !other.inUse()).forEach(other -> probeAtNextTurn(other, now));
             }
-            if (zone != null && history.series() == LATE_CALLS_IN_A_ROW) {
+            if (zone != null && history.series == LATE_CALLS_IN_A_ROW) {
                 nextPlan = now;
             }
         } else if (call.probe && !detector.isConclusive(history, ++state.badProbes)) {
@@ -307,10 +316,10 @@ final class Chooser {
         if (spare <= 0) {
             return false;
         } else if (failures.isOutlier(state.failures)) {
-            state.takeOut(Phase.EJECTED, state.failures.series() + " calls in a row failed", now);
+            state.takeOut(Phase.EJECTED, state.failures.series + " calls in a row failed", now);
             onEjectedOrRestored.accept(state);
         } else if (lateCalls.isOutlier(state.lateCalls)) {
-            state.takeOut(Phase.PAUSED, state.lateCalls.series() + " calls in a row were late", now);
+            state.takeOut(Phase.PAUSED, state.lateCalls.series + " calls in a row were late", now);
         } else {
             return false;
         }
@@ -330,17 +339,24 @@ final class Chooser {
         nextPlan = Long.MAX_VALUE;
         List<InstanceState> candidates = new ArrayList<>();
         spare = (int) listed.stream().filter(state -> state.weight > 0).count() / 2;
+        double rest = 0;
+        double restInUse = 0;
         for (InstanceState state : listed) {
             if (state.weight == 0) {
                 continue;
             }
-            // A list can shrink until more than half of it is out.
-            if (state.inUse() || spare-- <= 0 || now >= state.nextProbe) {
+            if (!state.inUse() && spare-- <= 0) { // a list can shrink until more than half of it is out
+                state.nextProbe = now;
+            }
+            rest += state.hasShareOfRule ? 0 : state.weight;
+            restInUse += state.hasShareOfRule || !state.inUse() ? 0 : state.weight * share(state, now);
+            if (state.inUse() || now >= state.nextProbe) {
                 candidates.add(state);
             } else {
                 nextPlan = Math.min(nextPlan, state.nextProbe);
             }
         }
+        shareOfRest = restInUse == 0 ? 1 : restInUse / rest;
         shareOfOtherZones = zone == null ? 1 : shareOfOtherZones(candidates, now);
         rotation.clear();
         for (InstanceState state : candidates) {
@@ -376,7 +392,7 @@ final class Chooser {
         if (share < 1) {
             nextPlan = Math.min(nextPlan, now + PLAN_INTERVAL);
         }
-        return state.weight * share * (state.local ? 1 : shareOfOtherZones);
+        return state.weight * share * (state.hasShareOfRule ? shareOfRest : 1) * (state.local ? 1 : shareOfOtherZones);
     }
 
     /** Returns the part of its weight that an instance has at present. */
@@ -388,10 +404,5 @@ final class Chooser {
     List<InstanceState> listed(long now) {
         advance(now);
         return listed;
-    }
-
-    /** Returns whether instances outside of the preferred zone get calls. */
-    boolean spillsOver() {
-        return shareOfOtherZones > 0;
     }
 }

@@ -34,6 +34,7 @@ final class InstanceState {
     ServiceInstance instance;
     double weight;
     boolean local;
+    boolean hasShareOfRule;
     long unlistedSince = NEVER;
     int inFlight;
     long calls;
@@ -46,9 +47,9 @@ final class InstanceState {
     long nextProbe;
     int badProbes;
     boolean probed;
+    long rampStart = NEVER;
 
     private int doublings;
-    private long rampStart = NEVER;
     private long rampLength = RAMP_OF_NEW;
 
     InstanceState(ServiceInstance instance) {
@@ -60,16 +61,12 @@ final class InstanceState {
     }
 
     int badCallsInARow() {
-        return Math.max(failures.series(), lateCalls.series());
+        return Math.max(failures.series, lateCalls.series);
     }
 
     /** Returns how far it has come on the way to its full share, from 0 to 1. */
     double ramp(long now) {
         return Math.min(1, (double) (now - rampStart) / rampLength);
-    }
-
-    void startRamp(long now) {
-        rampStart = now;
     }
 
     void takeOut(Phase next, String why, long now) {
@@ -90,10 +87,10 @@ final class InstanceState {
     void restore(long now) {
         if (phase == Phase.EJECTED) {
             rampLength = RAMP_OF_RESTORED;
-            startRamp(now);
+            rampStart = now;
         }
         phase = Phase.IN_USE;
-        failures.endSeries();
-        lateCalls.endSeries();
+        failures.series = 0;
+        lateCalls.series = 0;
     }
 }

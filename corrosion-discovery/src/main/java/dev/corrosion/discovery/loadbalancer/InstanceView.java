@@ -32,7 +32,7 @@ public record InstanceView(
         String part = "It gets " + percent + " % of its share, because it is ";
         if (known.weight == 0) {
             return of(known, "unused", "It gets no calls, because its weight is 0");
-        } else if (!known.local && !chooser.spillsOver()) {
+        } else if (!known.local && chooser.shareOfOtherZones == 0) {
             return of(known, "unused", "It gets no calls, because the caller's zone has enough instances");
         } else if (!known.inUse() && now >= known.nextProbe) {
             return of(known, "probing", "It gets a single call at its next turn, because " + known.cause);
@@ -40,6 +40,8 @@ public record InstanceView(
             long seconds = Duration.ofNanos(known.nextProbe - now).toSeconds() + 1;
             String state = known.phase == InstanceState.Phase.EJECTED ? "ejected" : "slow";
             return of(known, state, "It gets no calls for up to " + seconds + " s, because " + known.cause);
+        } else if (known.failures.series >= Chooser.FAILURES_IN_A_ROW) {
+            return of(known, "active", "Its calls fail, but it stays in use, since too few instances do better");
         } else if (known.ramp(now) < 1) {
             return of(known, "warming", part + "new or has recovered");
         } else if (percent < 100) {

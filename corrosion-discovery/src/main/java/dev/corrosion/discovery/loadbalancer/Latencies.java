@@ -17,7 +17,7 @@ final class Latencies {
     private static final long OFFSET = Duration.ofMillis(10).toNanos();
 
     /** A call is late after four times the typical latency. */
-    private static final int LATE = 4;
+    static final int LATE = 4;
 
     private static final double MAX_DEVIATION = Math.log(LATE);
     private static final double TOLERANCE = Math.log(1.25);
@@ -70,10 +70,6 @@ final class Latencies {
 
     long typical() {
         return typical;
-    }
-
-    long lateAfter() {
-        return LATE * typical;
     }
 
     /** Returns the part of its share that an instance should get. */

@@ -46,7 +46,7 @@ public final class LoadBalancers {
         Set<String> known =
                 all.stream().map(view -> view.id() + " " + view.address()).collect(Collectors.toSet());
         String otherwise = balancer == null
-                ? "This application has not called the service yet, or has a load balancer of its own for it"
+                ? "This application has created no load balancer for the service yet, or has one of its own"
                 : "The application's ServiceInstanceListSupplier does not return it";
         for (ExplainedInstance one : discovery.explain(service)) {
             InstanceView view =

@@ -24,19 +24,12 @@ final class OutlierDetector {
     /** The calls of one instance. */
     static final class History {
         private final Rate rate = new Rate();
-        private int series;
         private long goodBeforeSeries;
         private long goodDuringSeries;
         private long badBeforeSeries;
 
-        /** Returns the number of the latest calls that were all bad. */
-        int series() {
-            return series;
-        }
-
-        void endSeries() {
-            series = 0;
-        }
+        /** Number of the latest calls that were all bad. */
+        int series;
     }
 
     private static final class Rate {
@@ -72,7 +65,7 @@ final class OutlierDetector {
         history.rate.in(period()).add(isBad);
         if (!isBad) {
             good++;
-            history.endSeries();
+            history.series = 0;
             return;
         }
         if (history.series == 0) {

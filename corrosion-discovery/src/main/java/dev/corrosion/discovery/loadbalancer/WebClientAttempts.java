@@ -44,9 +44,8 @@ final class WebClientAttempts {
     }
 
     private static List<LoadBalancerClientRequestTransformer> transformers(BeanFactory beans) {
-        return beans.getBeanProvider(LoadBalancerClientRequestTransformer.class)
-                .orderedStream()
-                .toList();
+        var all = beans.getBeanProvider(LoadBalancerClientRequestTransformer.class);
+        return all.orderedStream().toList();
     }
 
     private static Mono<ClientResponse> call(

@@ -6,6 +6,7 @@ import static dev.corrosion.discovery.loadbalancer.Traffic.share;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.discovery.loadbalancer.Traffic.Mood;
 import dev.corrosion.discovery.loadbalancer.Traffic.Request;
 import dev.corrosion.discovery.loadbalancer.Traffic.Result;
@@ -158,6 +159,7 @@ class ChooserTests {
 
         traffic.list(0);
 
+        assertThat(traffic.state(0)).isEqualTo("probing");
         assertThat(failed(traffic.run(100, 1))).isZero();
     }
 
@@ -243,6 +245,21 @@ class ChooserTests {
         for (int i = 0; i < expected.length; i++) {
             assertThat(share(results, i)).isCloseTo(Double.parseDouble(expected[i]), within(0.002));
         }
+    }
+
+    @Test
+    void canaryKeepsItsShareWhileOtherInstancesAreEjected() {
+        Traffic traffic = new Traffic(1, 0, 1);
+        IntStream.range(0, 3)
+                .forEach(i -> traffic.add(Map.of("weight", "19", Shares.METADATA, Shares.REST.sentence())));
+        traffic.add(Map.of("weight", "3", Shares.METADATA, "Given 5% of the calls"));
+        assertThat(share(traffic.run(100, 10), 3)).isCloseTo(0.05, within(0.002));
+
+        traffic.servers.get(0).mood = Mood.FAILS_AT_ONCE;
+        traffic.servers.get(1).mood = Mood.FAILS_AT_ONCE;
+
+        assertThat(share(traffic.run(100, 20), 3)).isCloseTo(0.05, within(0.005));
+        assertThat(traffic.ejections).hasSize(2);
     }
 
     @Test

@@ -145,7 +145,7 @@ class ClientsTests {
         void endpointAndMetersSayWhyInstancesGetNoCalls() {
             caller.register(service, refusing.getLocalPort(), good.port(), bad.port());
             caller.cluster.write(ServiceRows.set(service + 2, "status = 'OUT_OF_SERVICE'"));
-            assertThat(caller.view(service).get(1).reason()).contains("has not called the service yet");
+            assertThat(caller.view(service).get(1).reason()).contains("no load balancer for the service yet");
             MeterRegistry meters = new SimpleMeterRegistry();
             caller.context.getBean(LoadBalancerMetrics.class).bindTo(meters);
 

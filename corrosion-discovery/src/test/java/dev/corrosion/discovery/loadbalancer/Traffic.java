@@ -148,6 +148,7 @@ final class Traffic {
 
     String state(int instance) {
         Chooser caller = callers.get(0);
+        caller.update(listed, now);
         return InstanceView.of(caller.listed(now).get(instance), caller, now).state();
     }
 

@@ -90,7 +90,7 @@ class TrafficTests {
         assertThat(called()).containsExactly("o2=1", "o3=1");
         assertThat(agent.values("SELECT expires_at - updated_at FROM traffic_rules"))
                 .containsExactly(7_200_000L);
-        assertThat(run("status").out()).containsPattern(rule);
+        assertThat(run("status").out()).containsPattern(rule).doesNotContain("acts on no instance");
         assertThat(run("services orders").out()).containsPattern("o1 .*OUT +" + rule);
 
         assertThat(run("services drain --machine 127.0.0.2").status()).isZero();
@@ -119,6 +119,19 @@ class TrafficTests {
         assertThat(run("services weight orders --version 3 50% --force").status())
                 .isZero();
         assertThat(called()).containsExactly("o1=1", "o2=1", "o3=1");
+        assertThat(run("status").out()).contains("It acts on no instance");
+    }
+
+    @Test
+    void warnsOfIdThatChangesAtRestart() {
+        agent.write("INSERT INTO services (instance_id, service, source, host, port)"
+                + " VALUES ('stock:0123abcd:80', 'stock', 'client', '127.0.0.9', 80)");
+
+        String out =
+                run("services drain stock --instance stock:0123abcd:80 --force").out();
+        agent.write("DELETE FROM services WHERE service = 'stock'");
+
+        assertThat(out).contains("This ID changes at a restart", "127.0.0.9:80");
     }
 
     @Test

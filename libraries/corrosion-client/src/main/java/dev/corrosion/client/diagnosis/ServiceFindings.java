@@ -53,13 +53,22 @@ final class ServiceFindings implements Supplier<List<Finding>> {
                 addOrphans(all);
             }
             if (!corrosion.query(RULES).isEmpty()) {
-                TrafficRule.read(corrosion)
-                        .forEach(rule -> all.add(Finding.warning(Subject.SERVICES, rule.sentence() + ".")));
+                addRules(all);
             }
         } catch (CorrosionException e) {
             all.add(Finding.incomplete("the services could not be read: " + e.getMessage()));
         }
         return all;
+    }
+
+    private void addRules(List<Finding> all) {
+        for (TrafficRule rule : TrafficRule.read(corrosion)) {
+            String acting = "SELECT 1 FROM checks WHERE check_id = ? AND output = ? LIMIT 1";
+            boolean acts = !corrosion
+                    .query(Statement.of(acting, TrafficRule.CHECK, rule.sentence()))
+                    .isEmpty();
+            all.add(Finding.warning(Subject.SERVICES, rule.sentence() + (acts ? "." : ". It acts on no instance.")));
+        }
     }
 
     private void addTroubled(List<Finding> all) {

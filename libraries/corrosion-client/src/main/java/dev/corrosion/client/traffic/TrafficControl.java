@@ -71,7 +71,16 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
         write(Stream.concat(Stream.of(target.names()), same), percent, force ? null : seen, duration);
         var written =
                 TrafficRule.read(corrosion).stream().filter(rule -> rule.key().equals(target.names()));
-        return awaitEffect(written.map(TrafficRule::sentence));
+        return awaitEffect(Stream.concat(written.map(TrafficRule::sentence), adviceOnChangingId()));
+    }
+
+    /** An application that uses an agent has a random part in its default ID. */
+    private Stream<String> adviceOnChangingId() {
+        return Instance.read(corrosion).stream()
+                .filter(one -> "client".equals(one.row().get("source")) && target.matches(one))
+                .filter(one -> target.instance().matches(".+:[0-9a-f]{8}:\\d+"))
+                .map(one -> "This ID changes at a restart; a rule for the instance "
+                        + one.row().get("address") + " outlasts that");
     }
 
     /** Ends the rules that have the names of the target. Their rows stay for a day, since a deletion would beat a later write. */
@@ -108,7 +117,7 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
             require(
                     System.nanoTime() - start < TimeUnit.SECONDS.toNanos(15),
                     done + " But that has no effect yet on " + Target.list(late.stream())
-                            + ". An instance of Consul's API needs its own agent for it, which must run and have this version");
+                            + ". An instance of Consul's API needs its own agent for it, which must run, be able to write, and have this version");
         }
     }
 
