@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Statement;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.discovery.foreign.ForeignService;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.mockito.AdditionalAnswers;
 import org.mockito.Mockito;
+import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
@@ -41,6 +43,8 @@ class RegistrationWorkTests {
                 CorrosionDiscovery discovery =
                         new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT, catalog)) {
             Corrosion counted = Mockito.mock(Corrosion.class, AdditionalAnswers.delegatesTo(node));
+            // The first result of the live query for the node's address causes one comparison of all rows, at any time.
+            Mockito.doReturn(Flux.never()).when(counted).live(Mockito.any(Statement.class));
             ForeignRegistry registry =
                     new ForeignRegistry(counted, VirtualTimeScheduler.create(), Clock.systemUTC(), new Random(1));
             registry.start();
