@@ -121,7 +121,11 @@ final class RegistrationFiles {
         }
         try (var files = Files.newDirectoryStream(directory, SERVICE + "*")) {
             if (Files.exists(directory.resolve(LOG))) {
-                String[] lines = text(directory.resolve(LOG)).trim().split("\n", -1); // without the zeros
+                String text = text(directory.resolve(LOG));
+                if (!text.endsWith("\0")) { // a line never takes the last zero
+                    logged.read(directory.resolve(LOG), "truncated");
+                }
+                String[] lines = text.trim().split("\n", -1); // without the zeros
                 for (int i = 0; i < lines.length; i++) {
                     String json = lines[i].substring(lines[i].indexOf(' ') + 1);
                     boolean intact = lines[i].equals(checksum(json) + " " + json);
@@ -199,7 +203,7 @@ final class RegistrationFiles {
         change(folder -> {
             long at = known > 0
                             && known + line.length
-                                    <= folder.resolve(LOG).toFile().length()
+                                    < folder.resolve(LOG).toFile().length()
                     ? known
                     : compact(folder, line.length);
             write(folder.resolve(LOG), at, line);

@@ -83,6 +83,19 @@ class RegistrationFilesTests {
     }
 
     @Test
+    void truncatedLogIsReportedAsDamaged() throws IOException {
+        register("db", "");
+        byte[] whole = Files.readAllBytes(log);
+        for (int length = 1; whole[length - 1] != 0; length++) {
+            Files.write(log, Arrays.copyOf(whole, length));
+            Stored stored = read();
+            assertThat(stored.damaged || stored.owner == null)
+                    .as("rows are used after a cut at %d", length)
+                    .isTrue();
+        }
+    }
+
+    @Test
     void logDoesNotGrowWithTheNumberOfChanges() throws IOException {
         for (int i = 0; i < 200; i++) {
             register("large", i + "x".repeat(10_000));
