@@ -260,6 +260,14 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Ren
                 context.transport().address());
     }
 
+    /** Waits for the start on the event loop, whose thread first sets up QUIC. The own member is then stored before any write. */
+    CorrosionNode awaitStart() {
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        context.loop().execute(() -> started.complete(null));
+        context.host().await(started, Duration.ofSeconds(5));
+        return this;
+    }
+
     private void followTableOptions() {
         parts.clocks().schemaChanged();
         parts.expiry().schemaChanged();
