@@ -40,6 +40,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -73,7 +74,10 @@ class FloodTest {
     }
 
     @BeforeEach
-    void start() {
+    void start(TestInfo test) {
+        if (test.getDisplayName().contains("WhileEventLoopIsBusy")) {
+            host.separateLoop();
+        }
         node = cluster.start(cluster.options("node", NO_SECRET), SnapshotPolicy.NEVER, host);
         peer = cluster.start("peer");
         TestCluster.awaitCluster(node, peer);

@@ -6,6 +6,7 @@ import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.runtime.HurriedLoop;
+import dev.corrosion.node.runtime.ThreadEventLoop;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.Database;
 import dev.corrosion.transport.Transport;
@@ -31,10 +32,16 @@ final class TestHost implements Host {
 
     private final ProcessHost process = new ProcessHost();
     private final Clock clock;
+    private boolean separateLoop;
     private final AtomicReference<EventLoop> loop = new AtomicReference<>();
 
     TestHost(Clock clock) {
         this.clock = clock;
+    }
+
+    /** Gives the event loop a thread of its own, as with transports other than QUIC, so that packets arrive while it is blocked. */
+    void separateLoop() {
+        separateLoop = true;
     }
 
     /** Blocks the event loop until the latch is counted down. Returns as soon as it is blocked. */
@@ -58,7 +65,7 @@ final class TestHost implements Host {
 
     @Override
     public EventLoop newLoop(Transport transport) {
-        EventLoop made = new HurriedLoop(process.newLoop(transport));
+        EventLoop made = new HurriedLoop(separateLoop ? new ThreadEventLoop("node") : process.newLoop(transport));
         loop.set(made);
         return made;
     }
