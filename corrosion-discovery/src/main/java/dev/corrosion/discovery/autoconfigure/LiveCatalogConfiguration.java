@@ -8,6 +8,8 @@ import dev.corrosion.spring.internal.Databases;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -32,5 +34,17 @@ class LiveCatalogConfiguration {
             CorrosionDiscoveryProperties properties) {
         return LiveCatalog.ofNamespace(
                 Databases.global(corrosion, databases), properties.options().namespace());
+    }
+
+    /** The client of an agent is not paused, and the node of a context that closes stays open for the destroy methods. */
+    @Bean
+    @ConditionalOnMissingBean
+    CatalogLifecycle corrosionCatalogLifecycle(
+            Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> databases,
+            LiveCatalog catalog,
+            ConfigurableApplicationContext context) {
+        boolean pausable = Databases.global(corrosion, databases) instanceof Lifecycle;
+        return new CatalogLifecycle(catalog, () -> pausable && !context.isClosed());
     }
 }

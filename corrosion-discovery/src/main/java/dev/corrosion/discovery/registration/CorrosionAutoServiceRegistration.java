@@ -203,12 +203,12 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
         }
         context.publishEvent(new InstancePreRegisteredEvent(this, registration));
         callbacks.ofService(bean -> bean.postProcessBeforeStartRegister(registration));
-        registry.register(registration, startHealthChecks());
+        registry.registerAtStart(registration, startHealthChecks());
         registered = List.of(registration);
         callbacks.ofService(bean -> bean.postProcessAfterStartRegister(registration));
         management.get().ifPresent(extra -> {
             callbacks.ofManagement(bean -> bean.postProcessBeforeStartRegisterManagement(extra));
-            registry.register(extra, HealthReport.UP);
+            registry.registerAtStart(extra, HealthReport.UP);
             registered = List.of(registration, extra);
             callbacks.ofManagement(bean -> bean.postProcessAfterStartRegisterManagement(extra));
         });

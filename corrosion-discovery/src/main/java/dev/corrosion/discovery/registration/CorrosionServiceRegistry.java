@@ -50,6 +50,9 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
 
     private static final Duration LOOKUP_PATIENCE = Duration.ofSeconds(1);
 
+    /** At the start of a context, the catalogue may still be subscribing. */
+    private static final Duration LOOKUP_PATIENCE_AT_START = Duration.ofSeconds(5);
+
     private final CatalogWriter writer;
 
     private final String nodeShortId;
@@ -95,6 +98,12 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         restorer = RegistrationRestorer.start(this);
     }
 
+    /** Returns the current host of this machine. For the auto-configuration; not part of the API. */
+    @Internal
+    public String host() {
+        return host.get();
+    }
+
     /** Creates a builder for an instance that runs on this node. */
     public RegistrationBuilder registration(String serviceId) {
         return CorrosionRegistration.builder(serviceId, nodeShortId, host.get()).host(host);
@@ -107,7 +116,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     @Override
     public void register(@Nullable CorrosionRegistration registration) {
         CorrosionRegistration given = Objects.requireNonNull(registration, "registration");
-        register(given, HealthReport.UP).ifPresent(write -> awaitLookups(given, write));
+        register(given, HealthReport.UP).ifPresent(write -> awaitLookups(given, write, LOOKUP_PATIENCE));
     }
 
     /**
@@ -120,11 +129,16 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     }
 
     /** Joins a future, since Reactor refuses to block on some threads from which applications call. */
-    private void awaitLookups(CorrosionRegistration registration, WriteResult write) {
+    private void awaitLookups(CorrosionRegistration registration, WriteResult write, Duration patience) {
         LiveCatalog lookups = catalog;
         if (lookups != null && lookups.covers(registration.getNamespace())) {
-            lookups.whenApplied(write).take(LOOKUP_PATIENCE).toFuture().join();
+            lookups.whenApplied(write).take(patience).toFuture().join();
         }
+    }
+
+    /** Registers an instance, and returns when the lookups of this application find it. */
+    void registerAtStart(CorrosionRegistration registration, HealthReport health) {
+        register(registration, health).ifPresent(write -> awaitLookups(registration, write, LOOKUP_PATIENCE_AT_START));
     }
 
     synchronized Optional<WriteResult> register(CorrosionRegistration registration, HealthReport health) {
@@ -170,7 +184,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         List<WriteResult> written = new ArrayList<>();
         deregisterAll(List.of(given), false, Duration.ZERO, written::add);
         forget(given.getInstanceId());
-        written.forEach(write -> awaitLookups(given, write));
+        written.forEach(write -> awaitLookups(given, write, LOOKUP_PATIENCE));
     }
 
     private synchronized void forget(String id) {
@@ -254,8 +268,14 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     }
 
     /** Registers the instances removed by {@link #suspend}, except those deregistered since. */
-    synchronized void resume() {
-        List.copyOf(suspended.values()).forEach(registration -> register(registration, HealthReport.UP));
+    void resume() {
+        Map<CorrosionRegistration, WriteResult> written = new HashMap<>();
+        synchronized (this) {
+            for (CorrosionRegistration registration : List.copyOf(suspended.values())) {
+                register(registration, HealthReport.UP).ifPresent(write -> written.put(registration, write));
+            }
+        }
+        written.forEach((registration, write) -> awaitLookups(registration, write, LOOKUP_PATIENCE_AT_START));
     }
 
     private synchronized List<CorrosionRegistration> registrations() {
@@ -322,7 +342,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
      */
     @Override
     public void setStatus(CorrosionRegistration registration, String status) {
-        override(registration, status).ifPresent(write -> awaitLookups(registration, write));
+        override(registration, status).ifPresent(write -> awaitLookups(registration, write, LOOKUP_PATIENCE));
     }
 
     private synchronized Optional<WriteResult> override(CorrosionRegistration registration, String status) {
