@@ -1,6 +1,7 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Internal;
 import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -10,10 +11,18 @@ public final class CorrosionDiscoveryClient implements DiscoveryClient {
 
     private final CorrosionDiscovery discovery;
     private final int order;
+    private final OtherDiscoveryClients others;
 
     public CorrosionDiscoveryClient(CorrosionDiscovery discovery, int order) {
+        this(discovery, order, OtherDiscoveryClients.NONE);
+    }
+
+    /** For the auto-configuration: until there is a snapshot, the client does not hold up the answers of others. */
+    @Internal
+    public CorrosionDiscoveryClient(CorrosionDiscovery discovery, int order, OtherDiscoveryClients others) {
         this.discovery = discovery;
         this.order = order;
+        this.others = others;
     }
 
     @Override
@@ -23,11 +32,17 @@ public final class CorrosionDiscoveryClient implements DiscoveryClient {
 
     @Override
     public List<ServiceInstance> getInstances(String serviceId) {
+        if (!discovery.isLoaded() && others.answer(client -> client.getInstances(serviceId))) {
+            return List.of();
+        }
         return discovery.instances(serviceId);
     }
 
     @Override
     public List<String> getServices() {
+        if (!discovery.isLoaded() && others.answer(DiscoveryClient::getServices)) {
+            return List.of();
+        }
         return discovery.services();
     }
 

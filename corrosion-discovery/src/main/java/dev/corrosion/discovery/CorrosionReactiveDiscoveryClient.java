@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.Internal;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
@@ -13,10 +14,18 @@ public final class CorrosionReactiveDiscoveryClient implements ReactiveDiscovery
 
     private final CorrosionDiscovery discovery;
     private final int order;
+    private final OtherDiscoveryClients others;
 
     public CorrosionReactiveDiscoveryClient(CorrosionDiscovery discovery, int order) {
+        this(discovery, order, OtherDiscoveryClients.NONE);
+    }
+
+    /** For the auto-configuration: until there is a snapshot, the client does not hold up the answers of others. */
+    @Internal
+    public CorrosionReactiveDiscoveryClient(CorrosionDiscovery discovery, int order, OtherDiscoveryClients others) {
         this.discovery = discovery;
         this.order = order;
+        this.others = others;
     }
 
     @Override
@@ -31,7 +40,9 @@ public final class CorrosionReactiveDiscoveryClient implements ReactiveDiscovery
 
     @Override
     public Flux<String> getServices() {
-        return discovery.whenLoaded().thenMany(Flux.defer(() -> Flux.fromIterable(discovery.services())));
+        Flux<String> own = discovery.whenLoaded().thenMany(Flux.defer(() -> Flux.fromIterable(discovery.services())));
+        // For instances, the composite client takes the first answer. For services, it waits for all.
+        return discovery.isLoaded() ? own : others.haveServices().flatMapMany(have -> have ? Flux.empty() : own);
     }
 
     /** Signals an error if the snapshot is not being updated. */

@@ -3,6 +3,8 @@ package dev.corrosion.discovery.autoconfigure;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.CorrosionDiscoveryClient;
 import dev.corrosion.discovery.CorrosionDiscoveryHealthIndicator;
+import dev.corrosion.discovery.OtherDiscoveryClients;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -25,8 +27,8 @@ public final class CorrosionDiscoveryClientAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     CorrosionDiscoveryClient corrosionDiscoveryClient(
-            CorrosionDiscovery discovery, CorrosionDiscoveryProperties properties) {
-        return new CorrosionDiscoveryClient(discovery, properties.order());
+            CorrosionDiscovery discovery, CorrosionDiscoveryProperties properties, ListableBeanFactory beans) {
+        return new CorrosionDiscoveryClient(discovery, properties.order(), new OtherDiscoveryClients(beans));
     }
 
     @Configuration(proxyBeanMethods = false)

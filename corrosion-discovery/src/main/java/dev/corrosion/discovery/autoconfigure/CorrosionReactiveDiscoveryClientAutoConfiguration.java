@@ -2,6 +2,8 @@ package dev.corrosion.discovery.autoconfigure;
 
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.CorrosionReactiveDiscoveryClient;
+import dev.corrosion.discovery.OtherDiscoveryClients;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -25,8 +27,8 @@ public final class CorrosionReactiveDiscoveryClientAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     CorrosionReactiveDiscoveryClient corrosionReactiveDiscoveryClient(
-            CorrosionDiscovery discovery, CorrosionDiscoveryProperties properties) {
-        return new CorrosionReactiveDiscoveryClient(discovery, properties.order());
+            CorrosionDiscovery discovery, CorrosionDiscoveryProperties properties, ListableBeanFactory beans) {
+        return new CorrosionReactiveDiscoveryClient(discovery, properties.order(), new OtherDiscoveryClients(beans));
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -37,8 +39,10 @@ public final class CorrosionReactiveDiscoveryClientAutoConfiguration {
         @ConditionalOnMissingBean
         @ConditionalOnDiscoveryHealthIndicatorEnabled
         ReactiveDiscoveryClientHealthIndicator corrosionReactiveDiscoveryClientHealthIndicator(
-                CorrosionReactiveDiscoveryClient client, DiscoveryClientHealthIndicatorProperties properties) {
-            return new ReactiveDiscoveryClientHealthIndicator(client, properties);
+                CorrosionDiscovery discovery, DiscoveryClientHealthIndicatorProperties properties) {
+            // Not the bean, which leaves lookups to other clients while the node has no data, and would look healthy.
+            return new ReactiveDiscoveryClientHealthIndicator(
+                    new CorrosionReactiveDiscoveryClient(discovery, 0), properties);
         }
     }
 }

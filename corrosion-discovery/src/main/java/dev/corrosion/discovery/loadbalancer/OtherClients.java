@@ -1,17 +1,11 @@
 package dev.corrosion.discovery.loadbalancer;
 
-import dev.corrosion.discovery.CorrosionDiscoveryClient;
-import dev.corrosion.discovery.CorrosionReactiveDiscoveryClient;
-import java.util.List;
-import java.util.function.Supplier;
+import dev.corrosion.discovery.OtherDiscoveryClients;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
-import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClient;
-import org.springframework.cloud.client.discovery.composite.reactive.ReactiveCompositeDiscoveryClient;
 import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClient;
 import org.springframework.cloud.client.discovery.simple.reactive.SimpleReactiveDiscoveryClient;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Discovery clients of the application other than those of this module. Spring Cloud's simple clients, which every
@@ -20,25 +14,17 @@ import org.springframework.util.function.SingletonSupplier;
  */
 public final class OtherClients {
 
-    private final Supplier<List<DiscoveryClient>> blocking;
-    private final Supplier<List<ReactiveDiscoveryClient>> reactive;
+    private final OtherDiscoveryClients others;
 
     /** @param beans searched on first use, since discovery clients may be created late */
     public OtherClients(ListableBeanFactory beans) {
-        this.blocking = SingletonSupplier.of(() -> beans.getBeanProvider(DiscoveryClient.class).stream()
-                .filter(client ->
-                        !(client instanceof CorrosionDiscoveryClient || client instanceof CompositeDiscoveryClient))
-                .toList());
-        this.reactive = SingletonSupplier.of(() -> beans.getBeanProvider(ReactiveDiscoveryClient.class).stream()
-                .filter(client -> !(client instanceof CorrosionReactiveDiscoveryClient
-                        || client instanceof ReactiveCompositeDiscoveryClient))
-                .toList());
+        this.others = new OtherDiscoveryClients(beans);
     }
 
     /** Returns whether it is certain that no other client has instances of a service. */
     public boolean lack(String serviceId) {
-        return blocking.get().stream().allMatch(client -> lacks(client, serviceId))
-                && reactive.get().stream().allMatch(client -> lacks(client, serviceId));
+        return others.blocking().stream().allMatch(client -> lacks(client, serviceId))
+                && others.reactive().stream().allMatch(client -> lacks(client, serviceId));
     }
 
     private static boolean lacks(DiscoveryClient client, String serviceId) {
