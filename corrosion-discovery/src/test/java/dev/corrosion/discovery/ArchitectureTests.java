@@ -46,6 +46,7 @@ class ArchitectureTests {
                     "dev.corrosion..",
                     "java..",
                     "javax.net.ssl",
+                    "javax.security.auth.x500",
                     "javax.xml.stream",
                     "com.google.re2j..",
                     "feign",

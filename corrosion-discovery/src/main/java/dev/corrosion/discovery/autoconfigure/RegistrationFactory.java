@@ -21,6 +21,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.StringUtils;
 
 /** Creates the registrations of an application from its properties, web servers and customizers. */
 final class RegistrationFactory {
@@ -115,6 +116,7 @@ final class RegistrationFactory {
         applyProperty("port", port, given -> builder.port(given.intValue()));
         if (web != null) {
             applyServer(builder, web.service(), port == null);
+            builder.host(() -> serviceHost(web));
             builder.defaultMetadata(() -> actuatorMetadata(web));
         }
         applyProperty("scheme", properties.scheme(), builder::scheme);
@@ -140,7 +142,7 @@ final class RegistrationFactory {
         Integer port = management.port();
         applyProperty("management.port", port, given -> builder.port(given.intValue()));
         applyServer(builder, web.management(), port == null);
-        managementHost(web).ifPresent(builder::host);
+        builder.host(() -> managementHost(web));
         builder.metadata(ManagementMetadata.SERVER, "true");
         ActuatorPaths actuator = web.actuator();
         if (actuator != null) {
@@ -150,8 +152,26 @@ final class RegistrationFactory {
         return Optional.of(builder.build());
     }
 
+    /** The certificate does not matter if the server is not ours, or if callers are told to use plain HTTP. */
+    private String serviceHost(WebServerDetails web) {
+        return web.service().port().getAsInt() == 0 || "http".equals(properties.scheme())
+                ? registry.host()
+                : certifiedHost(web.service(), registry.host());
+    }
+
+    private String managementHost(WebServerDetails web) {
+        return certifiedHost(web.management(), managementAddress(web).orElseGet(registry::host));
+    }
+
+    private String certifiedHost(Server server, String host) {
+        boolean configured = properties.preferIpAddress()
+                || StringUtils.hasText(properties.ipAddress())
+                || host.equals(properties.hostname());
+        return server.certified().choose(host, configured);
+    }
+
     /** Returns the address of the management server, if it has one of its own. */
-    private static Optional<String> managementHost(WebServerDetails web) {
+    private static Optional<String> managementAddress(WebServerDetails web) {
         return Optional.ofNullable(web.management().address())
                 .filter(address -> !address.isAnyLocalAddress()
                         && !address.equals(web.service().address()))
@@ -174,7 +194,10 @@ final class RegistrationFactory {
                 String.valueOf(
                         Objects.requireNonNullElse(properties.management().port(), port)));
         metadata.put(ManagementMetadata.SCHEME, server.secure() ? "https" : "http");
-        managementHost(web).ifPresent(host -> metadata.put(ManagementMetadata.ADDRESS, AddressText.bracketed(host)));
+        String host = managementHost(web);
+        if (managementAddress(web).isPresent() || !host.equals(serviceHost(web))) {
+            metadata.put(ManagementMetadata.ADDRESS, AddressText.bracketed(host));
+        }
         return metadata;
     }
 

@@ -22,6 +22,12 @@ record WebServerDetails(
      * @param secure whether it uses TLS
      * @param contextPath common prefix of all paths, or an empty string
      * @param port returns the port, or 0 while the server is not listening
+     * @param certified chooses a host that its certificate is valid for
      */
-    record Server(@Nullable InetAddress address, boolean secure, String contextPath, IntSupplier port) {}
+    record Server(
+            @Nullable InetAddress address,
+            boolean secure,
+            String contextPath,
+            IntSupplier port,
+            CertifiedHost certified) {}
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.Internal;
 import dev.corrosion.discovery.CallableHost;
 import dev.corrosion.discovery.ServiceName;
 import dev.corrosion.discovery.ServiceStatus;
@@ -78,8 +79,9 @@ public final class RegistrationBuilder {
         return host(() -> checked);
     }
 
-    /** Sets a host that may change; evaluated on each use. */
-    RegistrationBuilder host(Supplier<String> later) {
+    /** Sets a host that may change; evaluated on each use. For the auto-configuration; not part of the API. */
+    @Internal
+    public RegistrationBuilder host(Supplier<String> later) {
         this.host = later;
         return this;
     }
