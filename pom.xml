@@ -82,6 +82,7 @@
     <palantir-java-format.version>2.80.0</palantir-java-format.version>
     <maven-compiler-plugin.version>3.14.1</maven-compiler-plugin.version>
     <maven-jar-plugin.version>3.4.1</maven-jar-plugin.version>
+    <maven-shade-plugin.version>3.6.1</maven-shade-plugin.version>
     <maven-surefire-plugin.version>3.5.4</maven-surefire-plugin.version>
     <maven-enforcer-plugin.version>3.6.2</maven-enforcer-plugin.version>
     <exec-maven-plugin.version>3.6.2</exec-maven-plugin.version>
@@ -431,6 +432,12 @@
         <dependency>
           <groupId>org.junit.platform</groupId>
           <artifactId>junit-platform-launcher</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <!-- With "test -am", a module gets the classes of the core instead of its jar, which has its own copy. -->
+          <groupId>org.antlr</groupId>
+          <artifactId>antlr4-runtime</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

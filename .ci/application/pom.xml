@@ -82,6 +82,17 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-data-jdbc</artifactId>
     </dependency>
+    <!-- Older versions of libraries that Corrosion uses too, and that Spring Boot does not manage. -->
+    <dependency>
+      <groupId>org.antlr</groupId>
+      <artifactId>antlr4-runtime</artifactId>
+      <version>4.9</version>
+    </dependency>
+    <dependency>
+      <groupId>com.google.re2j</groupId>
+      <artifactId>re2j</artifactId>
+      <version>1.1</version>
+    </dependency>
     <dependency>
       <groupId>dev.corrosion</groupId>
       <artifactId>corrosion-spring-boot-starter-test</artifactId>

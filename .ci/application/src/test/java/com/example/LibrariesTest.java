@@ -1,14 +1,17 @@
 package com.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
+import dev.corrosion.discovery.consul.filter.FilterParser;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -21,7 +24,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Real nodes with the Netty and the SQLite that this version of Spring Boot manages. */
+/** Real nodes with the Netty and the SQLite that this version of Spring Boot manages, and the older libraries of the pom. */
 @ExtendWith(OutputCaptureExtension.class)
 class LibrariesTest {
 
@@ -49,6 +52,18 @@ class LibrariesTest {
                     .ignoreExceptions()
                     .until(() -> second.query(Statement.of("SELECT * FROM greetings")).size() == 1));
         });
+    }
+
+    @Test
+    void parsesQueriesBesideTheOlderAntlrOfTheApplication() {
+        withNode("node", "", node -> assertThat(node.live(Statement.of("SELECT text FROM greetings")).blockFirst())
+                .isEmpty());
+    }
+
+    @Test
+    void filtersWithTheOlderRe2jOfTheApplication() {
+        assertThat(FilterParser.parse("ID matches `^web-\\d{2}$`").test(Map.of("ID", "web-12"))).isTrue();
+        assertThatThrownBy(() -> FilterParser.parse("ID matches `(abc){1000}`")).hasMessageContaining("too complex");
     }
 
     @Test

@@ -41,6 +41,8 @@ class LinkageTest {
         }
         // This class is only used if Spring Data has upserts.
         missing.removeIf(text -> text.matches(".*/CorrosionJdbcDialect needs .*UpsertRenderContext"));
+        // The caller does without this method.
+        missing.removeIf(text -> text.endsWith("/FilterParser needs com/google/re2j/Pattern.programSize()I"));
         assertThat(classes).hasSizeGreaterThan(1000);
         assertThat(missing).isEmpty();
     }

@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
+import java.util.Properties;
 import org.sqlite.NativeLibraryNotFoundException;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
@@ -114,12 +115,13 @@ final class ConnectionFactory {
     }
 
     private static SQLiteConfig common(int cacheKib) {
-        SQLiteConfig config = new SQLiteConfig();
+        Properties properties = new Properties();
+        properties.setProperty("jdbc.get_generated_keys", "false"); // older drivers have no setter for it
+        SQLiteConfig config = new SQLiteConfig(properties);
         config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);
         config.setCacheSize(-cacheKib);
         // Rows arrive from other nodes in any order: a reference may arrive before its target.
         config.enforceForeignKeys(false);
-        config.setGetGeneratedKeys(false);
         return config;
     }
 

@@ -167,13 +167,21 @@ public final class FilterParser {
         }
         try {
             Pattern pattern = Pattern.compile(text);
-            if (pattern.programSize() > MAX_PATTERN) {
+            if (size(pattern) > MAX_PATTERN) {
                 throw syntaxError("the regular expression is too complex", position);
             }
             return pattern;
         } catch (PatternSyntaxException e) {
             throw syntaxError(
                     "invalid regular expression '" + text + "' (RE2 syntax): " + e.getDescription(), position);
+        }
+    }
+
+    private static double size(Pattern pattern) {
+        try {
+            return pattern.programSize();
+        } catch (NoSuchMethodError e) { // the application has RE2/J 1.7 or older
+            return sizeBound(pattern.pattern());
         }
     }
 

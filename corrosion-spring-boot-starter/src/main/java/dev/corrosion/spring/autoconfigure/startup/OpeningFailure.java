@@ -18,7 +18,7 @@ final class OpeningFailure {
                     + " glibc and set corrosion.agent=http://<host of the agent>:8788, which needs no native library.";
 
     private static final String NATIVE_LIBRARY =
-            "Check that sqlite-jdbc and the netty-codec-native-quic jar for this platform, in the version of"
+            "Check that sqlite-jdbc 3.51.3 or later and the netty-codec-native-quic jar for this platform, in the version of"
                     + " netty-codec-classes-quic, are on the class path, and that java.io.tmpdir is writable and not"
                     + " mounted with noexec.";
 
