@@ -7,6 +7,7 @@ import dev.corrosion.Row;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.discovery.catalog.ManagementServers;
 import dev.corrosion.discovery.catalog.SnapshotMap;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.LiveStreams;
@@ -116,7 +117,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
         return catalog;
     }
 
-    /** Returns the names of all services with callable instances, sorted. */
+    /** Returns the names of all services with callable instances, sorted. Management servers are only found by their name. */
     public List<String> services() {
         return awaitCatalog().serviceNames();
     }
@@ -353,9 +354,9 @@ public final class CorrosionDiscovery implements AutoCloseable {
         Catalog.Namespace namespace = snapshot.namespace(options.namespace());
         InstanceIndex before = catalog;
         InstanceIndex now = before;
-        for (String key : SnapshotMap.changedKeys(indexed, namespace.services())) {
+        for (String key : ManagementServers.changedKeys(indexed, namespace.services())) {
             ServiceEntry old = now.service(key);
-            ServiceEntry entry = old.with(key, namespace.service(key).instances(), options, warnings);
+            ServiceEntry entry = old.with(key, namespace, options, warnings);
             if (entry != old && (entry.exists() || old.exists())) {
                 now = now.withService(key, entry);
             }

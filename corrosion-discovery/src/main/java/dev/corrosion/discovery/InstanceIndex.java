@@ -50,9 +50,8 @@ final class InstanceIndex {
         // Known names imply that all services have been derived.
         boolean sameNames = names != null
                 && !names.isEmpty()
-                && (before.selected().isEmpty()
-                        ? entry.selected().isEmpty()
-                        : !entry.selected().isEmpty() && before.name().equals(entry.name()));
+                && before.isListed() == entry.isListed()
+                && (!entry.isListed() || before.name().equals(entry.name()));
         return new InstanceIndex(
                 servicesByKey.with(key, exists ? entry : null),
                 exists && !key.equals(entry.name()) ? byName.with(entry.name(), entry) : byName,
@@ -65,12 +64,12 @@ final class InstanceIndex {
         return (Map<String, CatalogService>) (Map<String, ? extends CatalogService>) servicesByKey;
     }
 
-    /** Returns the sorted names of the services that have callable instances. */
+    /** Returns the sorted names of the {@linkplain ServiceEntry#isListed listed} services. */
     List<String> serviceNames() {
         List<String> names = serviceNames;
         if (names == null) {
             names = servicesByKey.values().stream()
-                    .filter(entry -> !entry.selected().isEmpty())
+                    .filter(ServiceEntry::isListed)
                     .map(ServiceEntry::name)
                     .sorted()
                     .toList();

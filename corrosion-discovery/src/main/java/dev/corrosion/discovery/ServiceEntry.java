@@ -1,8 +1,10 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.discovery.InstanceIndex.InstanceEntry;
+import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.CatalogRow;
 import dev.corrosion.discovery.catalog.Columns;
+import dev.corrosion.discovery.catalog.ManagementServers;
 import dev.corrosion.discovery.catalog.Shares;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;
@@ -17,7 +19,7 @@ import org.springframework.cloud.client.ServiceInstance;
 final class ServiceEntry implements CatalogService {
 
     static final ServiceEntry NONE =
-            new ServiceEntry("", List.of(), DiscoveryOptions.DEFAULT, new InvalidRowLogger(), null);
+            new ServiceEntry("", List.of(), false, DiscoveryOptions.DEFAULT, new InvalidRowLogger(), null);
 
     /** @param entry null if the row is invalid */
     private record Parsed(CatalogRow row, @Nullable InstanceEntry entry) {}
@@ -26,6 +28,7 @@ final class ServiceEntry implements CatalogService {
 
     private final String key;
     private final List<CatalogRow> rows;
+    private final boolean management;
     private final DiscoveryOptions options;
     private final InvalidRowLogger warnings;
     private final String name;
@@ -34,11 +37,13 @@ final class ServiceEntry implements CatalogService {
     private ServiceEntry(
             String key,
             List<CatalogRow> rows,
+            boolean management,
             DiscoveryOptions options,
             InvalidRowLogger warnings,
             @Nullable Derived before) {
         this.key = key;
         this.rows = rows;
+        this.management = management;
         this.options = options;
         this.warnings = warnings;
         // Invalid rows do not name a service.
@@ -61,14 +66,27 @@ final class ServiceEntry implements CatalogService {
      * Returns the service with other rows. One that has been asked for is derived at once, so that it stays the same object if no
      * instance has changed.
      */
-    ServiceEntry with(String service, List<CatalogRow> now, DiscoveryOptions settings, InvalidRowLogger logger) {
+    ServiceEntry with(String service, Catalog.Namespace namespace, DiscoveryOptions settings, InvalidRowLogger logger) {
         Derived before = exists() ? derived : null;
-        ServiceEntry next = new ServiceEntry(service, now, settings, logger, before);
-        return before != null && next.instances().equals(before.instances()) ? this : next;
+        List<CatalogRow> all = namespace.service(service).instances();
+        // The management servers of "user" must not get the calls of an application "user-management".
+        List<CatalogRow> own = ManagementServers.without(all, namespace);
+        ServiceEntry next =
+                new ServiceEntry(service, own.isEmpty() ? all : own, own.isEmpty(), settings, logger, before);
+        return before != null
+                        && management == next.management
+                        && next.instances().equals(before.instances())
+                ? this
+                : next;
     }
 
     boolean exists() {
         return derived == null ? !rows.isEmpty() : !instances().isEmpty();
+    }
+
+    /** Returns whether it is in the list of services: it has callable instances, which are not management servers. */
+    boolean isListed() {
+        return !management && !selected().isEmpty();
     }
 
     @Override

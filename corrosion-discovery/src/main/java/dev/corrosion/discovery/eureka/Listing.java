@@ -5,8 +5,8 @@ import dev.corrosion.Row;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.CatalogRow;
+import dev.corrosion.discovery.catalog.ManagementServers;
 import dev.corrosion.discovery.catalog.Shares;
-import dev.corrosion.discovery.catalog.SnapshotMap;
 import dev.corrosion.discovery.eureka.Entry.Action;
 import dev.corrosion.discovery.eureka.Instance.Name;
 import dev.corrosion.discovery.eureka.Instance.Status;
@@ -107,8 +107,8 @@ final class Listing {
             Catalog.Namespace now = snapshot.namespace(namespace);
             Set<Name> touched = new HashSet<>();
             for (String service :
-                    SnapshotMap.changedKeys(catalog.namespace(namespace).services(), now.services())) {
-                replace(service, now.service(service).instances(), touched);
+                    ManagementServers.changedKeys(catalog.namespace(namespace).services(), now.services())) {
+                replace(service, ManagementServers.without(now.service(service).instances(), now), touched);
             }
             for (Name name : touched) {
                 changed |= choose(name);
