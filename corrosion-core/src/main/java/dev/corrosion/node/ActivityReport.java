@@ -102,7 +102,7 @@ final class ActivityReport {
         SyncState state = parts.antiEntropy().progress().state();
         List<String> sync =
                 new ArrayList<>(parts.tombstones().problem().stream().toList());
-        if (state.phase() == SyncState.Phase.UNFIT) {
+        if (state.stopsRollout()) {
             sync.add(state.reason());
         }
         problems.put(Part.SYNC, sync);

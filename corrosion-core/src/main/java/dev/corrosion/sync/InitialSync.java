@@ -70,6 +70,7 @@ public final class InitialSync {
     private boolean metSource;
     private boolean copying;
     private boolean waiting;
+    private boolean refused;
     private boolean available;
     private boolean synced;
 
@@ -114,11 +115,16 @@ public final class InitialSync {
         }
         boolean comparedAll = goals.size() == facts.members().size();
         boolean hasCluster = metSource || !comparedAll || facts.refused() || isPeerCopying();
-        // A new node that a seed node refuses is not the first one, however long it waits.
-        boolean expired = !copying
-                && !(start == Start.JOINING && facts.refused() && goals.isEmpty())
-                && isExpired(hasCluster, now - since);
         int sources = sources().size();
+        // A new node that a seed node refuses is not the first one, however long it waits and whichever new nodes it
+        // meets.
+        // On a busy machine the refusal may come after the search. A node that has served alone for long is left in
+        // service.
+        refused = start == Start.JOINING
+                && facts.refused()
+                && sources == 0
+                && (waiting || refused || now - since < SOURCE_TIMEOUT.toNanos());
+        boolean expired = !copying && !refused && isExpired(hasCluster, now - since);
         if (sources > 0) {
             synced = !copying
                     && (sources == SOURCES
@@ -178,6 +184,11 @@ public final class InitialSync {
     /** Returns whether the node is receiving data that it needs to be synced. */
     public boolean isCopying() {
         return copying;
+    }
+
+    /** Returns whether the node is new, has no source, and has been refused by a seed node since soon after its start. */
+    boolean isRefused() {
+        return refused;
     }
 
     /** Returns whether the node may answer clients. */

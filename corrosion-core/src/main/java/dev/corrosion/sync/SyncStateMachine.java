@@ -27,6 +27,9 @@ public final class SyncStateMachine {
     /** Absent members that a comparison names. */
     private static final int MAX_TOLD = 1000;
 
+    private static final String REFUSED =
+            "a seed node refuses it. Compare their corrosion.cluster.id and corrosion.security.*";
+
     /** What the seed nodes say about other nodes with this database. */
     public enum Others {
         /** The global database lists other holders, or may do so. */
@@ -194,7 +197,11 @@ public final class SyncStateMachine {
                 .findFirst()
                 .orElseThrow();
         return new SyncState(
-                taken.to(), isSynced(), initial.isCopying(), taken.reason().get());
+                taken.to(),
+                isSynced(),
+                initial.isCopying(),
+                taken.reason().get(),
+                initial.isRefused() && taken.to() != Phase.STANDALONE);
     }
 
     private boolean isJoining() {
@@ -252,7 +259,9 @@ public final class SyncStateMachine {
     }
 
     private String joiningActivity() {
-        if (facts.snapshot().isPresent()) {
+        if (initial.isRefused()) {
+            return REFUSED;
+        } else if (facts.snapshot().isPresent()) {
             return facts.snapshot().get();
         } else if (initial.isCopying()) {
             return "it is fetching transactions, " + initial.missing() + " are left";
@@ -262,14 +271,16 @@ public final class SyncStateMachine {
             return "the members that it reaches have lost the source of their copy. If all members with data are lost for"
                     + " good, restart the others";
         } else if (facts.sync().refused()) {
-            return "a seed node refuses it. Compare their corrosion.cluster.id and corrosion.security.*";
+            return REFUSED;
         }
         return "it is looking for a member with data"
                 + (facts.seeds().isEmpty() ? "" : " at the seed nodes " + facts.seeds());
     }
 
     private String missingEvidence() {
-        if (quorum.hasMajority() || (quorum.votes() == 1 && !hasNoMembers())) {
+        if (initial.isRefused()) {
+            return "this node is not synced yet: " + REFUSED;
+        } else if (quorum.hasMajority() || (quorum.votes() == 1 && !hasNoMembers())) {
             return "this node is catching up with the other members";
         } else if (!hasNoMembers()) {
             return "this node does not reach a majority of the members, only "

@@ -34,6 +34,36 @@ class InitialSyncTest {
     }
 
     @Test
+    void refusalAfterTheSearchCountsUnlessTheNodeHasServedForLong() {
+        assertThat(isRefusedAfterGivingUp(Duration.ofSeconds(7).toNanos())).isTrue();
+        assertThat(isRefusedAfterGivingUp(HOUR)).isFalse();
+    }
+
+    private static boolean isRefusedAfterGivingUp(long refusedAt) {
+        InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
+        sync.update(new InitialSync.Facts(Set.of(), false, false, false, false), InitialSync.SEARCH_TIMEOUT.toNanos());
+        assertThat(sync.isAvailable()).isTrue();
+        sync.update(REFUSED, refusedAt);
+        sync.update(REFUSED, refusedAt + HOUR);
+        return sync.isRefused();
+    }
+
+    /** As in a rollout that starts several instances with a wrong secret at once. */
+    @Test
+    void newNodesThatAreRefusedDoNotBeginAClusterOfTheirOwn() {
+        ActorId peer = new ActorId(new UUID(1, 1));
+        InitialSync.Facts facts = new InitialSync.Facts(Set.of(peer), false, true, false, false);
+        InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
+        sync.compared(peer, SyncPhase.SEARCHING, Map.of());
+        sync.update(facts, HOUR);
+        assertThat(sync.isAvailable()).isFalse();
+
+        sync.compared(peer, SyncPhase.COMPLETE, Map.of());
+        sync.update(facts, HOUR);
+        assertThat(sync.isSynced()).isTrue();
+    }
+
+    @Test
     void emptyNodeOfAnEarlierVersionIsNotTheOnlySource() {
         ActorId empty = new ActorId(new UUID(1, 1));
         ActorId full = new ActorId(new UUID(2, 2));

@@ -9,9 +9,10 @@ import java.util.Optional;
  * @param synced see {@link NodeActivity.Sync#synced}
  * @param copying see {@link NodeActivity.Sync#copying}
  * @param reason why the node is not {@linkplain #isCurrent current}, as a sentence for an operator; otherwise empty
+ * @param refused whether the node has never had the data, a seed node refuses it, and no member can supply the data
  */
 @Internal
-public record SyncState(Phase phase, boolean synced, boolean copying, String reason) {
+public record SyncState(Phase phase, boolean synced, boolean copying, String reason, boolean refused) {
     /** The states of a node. */
     public enum Phase {
         /** It waits for the data of its cluster, and refuses clients. */
@@ -38,6 +39,11 @@ public record SyncState(Phase phase, boolean synced, boolean copying, String rea
         CURRENT,
         /** It has evidence that no other node has its database. */
         STANDALONE
+    }
+
+    /** Creates the state of a node that is not refused. */
+    public SyncState(Phase phase, boolean synced, boolean copying, String reason) {
+        this(phase, synced, copying, reason, false);
     }
 
     /** Guesses the state of a node that only tells its status, as an agent of an earlier version does. */
@@ -70,9 +76,12 @@ public record SyncState(Phase phase, boolean synced, boolean copying, String rea
 
     /** Returns whether a rollout may go on, and the node may get traffic. */
     public boolean isReady() {
-        return phase != Phase.UNFIT
-                && phase != Phase.UNWRITABLE
-                && unavailable().isEmpty();
+        return !stopsRollout() && phase != Phase.UNWRITABLE && unavailable().isEmpty();
+    }
+
+    /** Returns whether the node was started with settings that an operator must correct, so that its application is not ready. */
+    public boolean stopsRollout() {
+        return phase == Phase.UNFIT || refused;
     }
 
     /** See {@link Corrosion#unavailable}. */

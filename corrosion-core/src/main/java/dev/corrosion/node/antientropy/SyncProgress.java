@@ -89,8 +89,8 @@ public final class SyncProgress {
         this.phase = machine.phase();
         this.state = machine.state();
         states.tryEmitNext(state).orThrow();
-        if (state.phase() == SyncState.Phase.UNFIT) {
-            logUnfit(state);
+        if (state.stopsRollout()) {
+            logNotReady(state);
         }
     }
 
@@ -282,8 +282,8 @@ public final class SyncProgress {
                             + " data that it has, which is right if it is the first node",
                     context.options().cluster().bootstrap());
         }
-        if (next.phase() == SyncState.Phase.UNFIT && state.phase() != SyncState.Phase.UNFIT) {
-            logUnfit(next);
+        if (next.stopsRollout() && !state.stopsRollout()) {
+            logNotReady(next);
         }
         if (state.phase() == SyncState.Phase.UNWRITABLE && next.phase() != state.phase() && client != null) {
             client.present().forEach(client::linked); // ends the pauses after the fetches that could not be stored
@@ -294,8 +294,8 @@ public final class SyncProgress {
         }
     }
 
-    private static void logUnfit(SyncState unfit) {
-        log.error("This node is not ready, because {}", unfit.reason());
+    private static void logNotReady(SyncState state) {
+        log.error("This node is not ready, because {}", state.reason());
     }
 
     /** Completes {@link #states}. Any thread. */

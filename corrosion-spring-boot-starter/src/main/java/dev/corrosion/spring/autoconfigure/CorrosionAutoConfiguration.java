@@ -30,11 +30,13 @@ import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
@@ -55,6 +57,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @AutoConfiguration(
         after = SslAutoConfiguration.class,
+        before = ApplicationAvailabilityAutoConfiguration.class,
         afterName = "org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration")
 @ConditionalOnBooleanProperty(name = "corrosion.enabled", matchIfMissing = true)
 @ImportRuntimeHints(CorrosionRuntimeHints.class)
@@ -275,9 +278,17 @@ public final class CorrosionAutoConfiguration {
     }
 
     @Bean
-    HiddenRowsGate corrosionHiddenRowsGate(
+    NodeReadiness corrosionNodeReadiness(
             Corrosion corrosion, ObjectProvider<CorrosionDatabases> databases, ApplicationContext context) {
-        return new HiddenRowsGate(Databases.of(corrosion, databases), context);
+        return new NodeReadiness(Databases.of(corrosion, databases), context);
+    }
+
+    /** Takes the place of Spring Boot's bean of this name. */
+    @Bean
+    @ConditionalOnLocalNode
+    @ConditionalOnMissingBean(ApplicationAvailability.class)
+    GatedAvailability applicationAvailability() {
+        return new GatedAvailability();
     }
 
     static List<String> bootstrap(ObjectProvider<CorrosionOptions> options, CorrosionConnectionDetails connection) {

@@ -82,7 +82,7 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
         if (readiness.failOnTimeout()) {
             throw new NotReadyException(state);
         }
-        log.warn("{}; accepting traffic with the data of this node", state);
+        log.warn(corrosion.syncState().refused() ? "{}" : "{}; accepting traffic with the data of this node", state);
     }
 
     private String describe(NodeStatus status) {

@@ -60,7 +60,7 @@ public final class Diagnosis {
     /** Returns why the node itself does not serve its clients; empty if it does. */
     public static List<String> problems(NodeStatus status) {
         List<String> problems = new ArrayList<>(status.problems());
-        status.unavailable().ifPresent(problems::add);
+        status.unavailable().filter(reason -> !problems.contains(reason)).ifPresent(problems::add);
         return problems;
     }
 
