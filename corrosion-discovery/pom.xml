@@ -100,6 +100,12 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <!-- The port of a gRPC server, if the application has one. -->
+      <groupId>org.springframework.grpc</groupId>
+      <artifactId>spring-grpc-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <!-- Compile-time only: types of the Config client use its annotations. -->
       <groupId>org.springframework.retry</groupId>
       <artifactId>spring-retry</artifactId>
@@ -140,6 +146,17 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Spring gRPC needs it in processing ahead of time. -->
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

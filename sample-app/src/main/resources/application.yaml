@@ -57,11 +57,9 @@ spring:
           routes:
             - id: orders
               uri: lb://orders
-              order: -1
               predicates: Path=/orders/**
             - id: stock
               uri: lb://stock
-              order: -1
               predicates: Path=/stock/**
           discovery:
             locator:

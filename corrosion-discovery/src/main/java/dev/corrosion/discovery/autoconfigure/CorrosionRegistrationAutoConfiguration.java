@@ -3,6 +3,7 @@ package dev.corrosion.discovery.autoconfigure;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.discovery.autoconfigure.WebServerDetails.Server;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.registration.AdvertisedHost;
 import dev.corrosion.discovery.registration.ApplicationHealth;
@@ -55,6 +56,7 @@ import org.springframework.core.env.Environment;
         after = {
             CorrosionDiscoveryAutoConfiguration.class,
             WebServerDetailsAutoConfiguration.class,
+            GrpcServerAutoConfiguration.class,
             UtilAutoConfiguration.class
         },
         before = ServiceRegistryAutoConfiguration.class,
@@ -76,11 +78,10 @@ public final class CorrosionRegistrationAutoConfiguration {
             Machine machine,
             CorrosionRegistrationProperties properties,
             ApplicationContext context,
-            ObjectProvider<WebServerDetails> web,
             InetUtils network,
             ObjectProvider<LiveCatalog> catalog) {
         CorrosionServiceRegistry registry =
-                registry(Databases.global(corrosion, databases), machine, properties, context, web, network);
+                registry(Databases.global(corrosion, databases), machine, properties, context, network);
         catalog.ifAvailable(registry::readOwnWritesIn);
         return registry;
     }
@@ -90,7 +91,6 @@ public final class CorrosionRegistrationAutoConfiguration {
             Machine machine,
             CorrosionRegistrationProperties properties,
             ApplicationContext context,
-            ObjectProvider<WebServerDetails> web,
             InetUtils network) {
         if (!context.containsBean(FOUND_MACHINE)) {
             return new CorrosionServiceRegistry(corrosion, machine);
@@ -101,7 +101,7 @@ public final class CorrosionRegistrationAutoConfiguration {
                 .toList();
         Corrosion impatient = corrosion instanceof CorrosionClient client ? client.withoutWaiting() : corrosion;
         Function<List<Network>, String> search =
-                hostSearch(impatient, properties, environment, web.getIfAvailable(), network);
+                hostSearch(impatient, properties, environment, server(context), network);
         return new CorrosionServiceRegistry(corrosion, machine, () -> search.apply(networks));
     }
 
@@ -128,7 +128,7 @@ public final class CorrosionRegistrationAutoConfiguration {
             ObjectProvider<CorrosionDatabases> databases,
             CorrosionRegistrationProperties properties,
             Environment environment,
-            ObjectProvider<WebServerDetails> web,
+            ApplicationContext context,
             InetUtils network) {
         RegistrationPropertyValidator.validate(properties);
         return MachineRowFactory.machine(
@@ -139,7 +139,7 @@ public final class CorrosionRegistrationAutoConfiguration {
                                 Databases.global(corrosion, databases),
                                 properties,
                                 environment,
-                                web.getIfAvailable(),
+                                server(context),
                                 network)));
     }
 
@@ -147,12 +147,11 @@ public final class CorrosionRegistrationAutoConfiguration {
             Corrosion corrosion,
             CorrosionRegistrationProperties properties,
             Environment environment,
-            @Nullable WebServerDetails web,
+            @Nullable Server called,
             InetUtils network) {
         // The search is repeated on another thread, which must not bind: two threads that bind at once can leave Spring
         // Boot's cache of property names on for good.
-        InetAddress server =
-                web == null ? serverAddress(environment) : web.service().address();
+        InetAddress server = called == null ? serverAddress(environment) : called.address();
         boolean networkIsConfigured = MachineRowFactory.networkIsConfigured(environment);
         return networks -> new AdvertisedHost(
                         properties.hostname(),
@@ -181,6 +180,19 @@ public final class CorrosionRegistrationAutoConfiguration {
         return local.isLoopbackAddress() ? node : new InetSocketAddress(local, 0);
     }
 
+    /** Returns the server that callers use. */
+    private static @Nullable Server server(ApplicationContext context) {
+        GrpcServerDetails grpc =
+                context.getBeanProvider(GrpcServerDetails.class).getIfAvailable();
+        WebServerDetails web = context.getBeanProvider(WebServerDetails.class).getIfAvailable();
+        if (grpc != null
+                && grpc.server() != null
+                && (web == null || context.getEnvironment().getProperty("server.port", int.class, 0) < 0)) {
+            return grpc.server();
+        }
+        return web == null ? null : web.service();
+    }
+
     /** Returns the configured address of the web server, which may be in a child context. */
     private static @Nullable InetAddress serverAddress(Environment environment) {
         return Binder.get(environment).bind("server.address", InetAddress.class).orElse(null);
@@ -200,6 +212,7 @@ public final class CorrosionRegistrationAutoConfiguration {
                 CorrosionServiceRegistry registry,
                 ObjectProvider<WebServerDetails> web,
                 ObjectProvider<BuildProperties> build,
+                ApplicationContext context,
                 Environment environment) {
             String version = build.stream()
                     .findFirst()
@@ -209,6 +222,7 @@ public final class CorrosionRegistrationAutoConfiguration {
                     properties,
                     registry,
                     web.getIfAvailable(),
+                    server(context),
                     environment.getProperty("spring.application.name", ""),
                     environment.getProperty(MachineRowFactory.ZONE_PROPERTY, ""),
                     version);

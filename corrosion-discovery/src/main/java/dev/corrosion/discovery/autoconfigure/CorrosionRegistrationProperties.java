@@ -29,8 +29,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param preferredNetworks Networks in CIDR notation, such as 10.0.0.0/8 or fd00::/8, best first. This machine's
  *     address in the first matching network is registered. Default: the address found by spring.cloud.inetutils.* if
  *     configured, else server.address, else the address of the node.
- * @param port Port to register. Default: the port of the web server, or 0 if there is none.
- * @param scheme URI scheme to register. Default: https if the web server uses TLS, else http.
+ * @param port Port to register. Default: the port of the web server, else of the gRPC server.
+ * @param scheme URI scheme to register. Default: https if the registered server uses TLS, else http.
  * @param tags Tags to register.
  * @param metadata Metadata to register.
  * @param zone Zone in which this application runs; registered with its instance and used by the load balancer. Default:

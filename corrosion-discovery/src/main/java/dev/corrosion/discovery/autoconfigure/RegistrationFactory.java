@@ -33,6 +33,10 @@ final class RegistrationFactory {
     private final CorrosionRegistrationProperties properties;
     private final CorrosionServiceRegistry registry;
     private final @Nullable WebServerDetails web;
+
+    /** The web server or gRPC server that callers use. */
+    private final @Nullable Server server;
+
     private final String defaultName;
     private final String defaultZone;
     private final String defaultVersion;
@@ -50,12 +54,14 @@ final class RegistrationFactory {
             CorrosionRegistrationProperties properties,
             CorrosionServiceRegistry registry,
             @Nullable WebServerDetails web,
+            @Nullable Server server,
             String defaultName,
             String defaultZone,
             String defaultVersion) {
         this.properties = properties;
         this.registry = registry;
         this.web = web;
+        this.server = server;
         this.defaultName = defaultName;
         this.defaultZone = defaultZone;
         this.defaultVersion = defaultVersion;
@@ -103,7 +109,7 @@ final class RegistrationFactory {
     }
 
     private RegistrationFactory with(CorrosionRegistrationProperties other) {
-        return new RegistrationFactory(other, registry, web, defaultName, defaultZone, defaultVersion);
+        return new RegistrationFactory(other, registry, web, server, defaultName, defaultZone, defaultVersion);
     }
 
     private CorrosionRegistration buildService(List<CorrosionRegistrationCustomizer> customizers) {
@@ -114,9 +120,11 @@ final class RegistrationFactory {
         applyProperty("metadata", properties.metadata(), builder::metadata);
         Integer port = properties.port();
         applyProperty("port", port, given -> builder.port(given.intValue()));
+        if (server != null) {
+            applyServer(builder, server, port == null);
+            builder.host(this::serviceHost);
+        }
         if (web != null) {
-            applyServer(builder, web.service(), port == null);
-            builder.host(() -> serviceHost(web));
             builder.defaultMetadata(() -> actuatorMetadata(web));
         }
         applyProperty("scheme", properties.scheme(), builder::scheme);
@@ -143,20 +151,20 @@ final class RegistrationFactory {
         applyProperty("management.port", port, given -> builder.port(given.intValue()));
         applyServer(builder, web.management(), port == null);
         builder.host(() -> managementHost(web));
-        builder.metadata(ManagementMetadata.SERVER, "true");
         ActuatorPaths actuator = web.actuator();
         if (actuator != null) {
             builder.defaultMetadata(() -> actuator.metadata(web.management().contextPath()));
         }
         customizers.forEach(customizer -> customizer.customize(builder));
-        return Optional.of(builder.build());
+        // Last, since a customizer may replace all metadata, and gateways would then publish the server.
+        return Optional.of(builder.metadata(ManagementMetadata.SERVER, "true").build());
     }
 
     /** The certificate does not matter if the server is not ours, or if callers are told to use plain HTTP. */
-    private String serviceHost(WebServerDetails web) {
-        return web.service().port().getAsInt() == 0 || "http".equals(properties.scheme())
+    private String serviceHost() {
+        return server == null || server.port().getAsInt() == 0 || "http".equals(properties.scheme())
                 ? registry.host()
-                : certifiedHost(web.service(), registry.host());
+                : certifiedHost(server, registry.host());
     }
 
     private String managementHost(WebServerDetails web) {
@@ -183,19 +191,19 @@ final class RegistrationFactory {
         if (actuator == null) {
             return Map.of();
         }
-        Server server = web.management();
-        int port = server.port().getAsInt();
+        Server management = web.management();
+        int port = management.port().getAsInt();
         if (port == 0) {
             return actuator.metadata(ActuatorPaths.join(web.service().contextPath(), actuator.servlet()));
         }
-        Map<String, String> metadata = actuator.metadata(server.contextPath());
+        Map<String, String> metadata = actuator.metadata(management.contextPath());
         metadata.put(
                 ManagementMetadata.PORT,
                 String.valueOf(
                         Objects.requireNonNullElse(properties.management().port(), port)));
-        metadata.put(ManagementMetadata.SCHEME, server.secure() ? "https" : "http");
+        metadata.put(ManagementMetadata.SCHEME, management.secure() ? "https" : "http");
         String host = managementHost(web);
-        if (managementAddress(web).isPresent() || !host.equals(serviceHost(web))) {
+        if (managementAddress(web).isPresent() || !host.equals(serviceHost())) {
             metadata.put(ManagementMetadata.ADDRESS, AddressText.bracketed(host));
         }
         return metadata;

@@ -7,6 +7,7 @@ import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.ServiceStatus;
 import dev.corrosion.discovery.registration.CatalogWriter.DeregistrationResult;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.spring.autoconfigure.NodeReadiness;
 import dev.corrosion.spring.autoconfigure.TestIsolation;
 import java.time.Duration;
 import java.util.List;
@@ -118,8 +119,13 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
     }
 
     private synchronized void readiness(ReadinessState state) {
-        acceptsTraffic = state == ReadinessState.ACCEPTING_TRAFFIC;
+        acceptsTraffic = state == ReadinessState.ACCEPTING_TRAFFIC && !isReadinessWithheld();
         update();
+    }
+
+    private boolean isReadinessWithheld() {
+        NodeReadiness node = context.getBeanProvider(NodeReadiness.class).getIfAvailable();
+        return node != null && node.isWithheld();
     }
 
     @Override
@@ -196,6 +202,15 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
     }
 
     private void registerAll() {
+        if (registration.getPort() == 0 && !isWebApplication()) {
+            log.info(
+                    "Not registering {}, since it has no web or gRPC server. If it listens on another port, set"
+                            + " corrosion.discovery.port",
+                    registration.getServiceId());
+            // Spring Cloud's health of discovery waits for this event.
+            context.publishEvent(new InstanceRegisteredEvent<>(this, registration));
+            return;
+        }
         ApplicationContext parent = context.getParent();
         if (parent != null) {
             parent.getBeanProvider(CorrosionAutoServiceRegistration.class)
@@ -218,7 +233,7 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
 
     /** Starts the health checks, which run only while the application is registered, and returns the current health. */
     private HealthReport startHealthChecks() {
-        if (registration.getPort() == 0 && isWebApplication()) {
+        if (registration.getPort() == 0) {
             if (TestIsolation.of(context.getEnvironment()).isPresent()) {
                 log.info(
                         "This test has no web server. To call {} by its name, set webEnvironment = RANDOM_PORT",

@@ -24,7 +24,7 @@ class ContextHierarchyTests {
     @BeforeEach
     void startParent() throws SQLException {
         applications = new TestApplications();
-        parent = applications.run(WebApplicationType.NONE, EmptyConfiguration.class);
+        parent = applications.runAsGiven(WebApplicationType.NONE, EmptyConfiguration.class);
     }
 
     @AfterEach
@@ -42,7 +42,16 @@ class ContextHierarchyTests {
 
     @Test
     void childWithWebServerReplacesRegistrationOfParent() {
-        assertThat(applications.services("service || ':' || port")).containsExactly("orders:0");
+        parent = applications.run(WebApplicationType.NONE, EmptyConfiguration.class);
+        assertThat(applications.services("service || ':' || port")).containsExactly("orders:7");
+
+        child("corrosion.discovery.instance-id=child");
+        assertThat(applications.services("instance_id")).containsExactly("child");
+    }
+
+    @Test
+    void registersChildWithWebServer() {
+        assertThat(applications.services("service")).isEmpty();
 
         ConfigurableApplicationContext child = child("server.servlet.context-path=/shop");
         assertThat(applications.services("service || ':' || port || metadata"))
@@ -95,10 +104,11 @@ class ContextHierarchyTests {
 
     @Test
     void childWithoutWebServerIsNotRegistered() {
+        parent = applications.run(WebApplicationType.NONE, EmptyConfiguration.class);
         applications
                 .child(parent, WebApplicationType.NONE, "spring.application.name=worker")
                 .close();
-        assertThat(applications.services("service || ':' || port")).containsExactly("orders:0");
+        assertThat(applications.services("service || ':' || port")).containsExactly("orders:7");
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -134,14 +134,6 @@ class DiscoveryAutoConfigurationTests {
     }
 
     @Test
-    void registersNonWebApplicationWithoutPort() {
-        try (var context = run(WebApplicationType.NONE, node)) {
-            assertThat(context.isRunning()).isTrue();
-            assertThat(rows()).containsExactly("127.0.0.1:0 UP");
-        }
-    }
-
-    @Test
     void registersAgainWhenContextIsRestarted() {
         try (var context = run(WebApplicationType.REACTIVE, node)) {
             context.stop();

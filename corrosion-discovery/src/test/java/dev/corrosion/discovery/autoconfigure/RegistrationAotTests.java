@@ -62,6 +62,7 @@ class RegistrationAotTests {
                         "test",
                         Map.of(
                                 "spring.application.name", "orders",
+                                "corrosion.discovery.port", "7",
                                 "corrosion.discovery.tags", "fast",
                                 "corrosion.discovery.health.interval", "1s",
                                 "corrosion.node.data-directory", directory.toString(),

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -30,7 +31,15 @@ final class TestApplications implements AutoCloseable {
         node = cluster.join(1, START);
     }
 
+    /** Runs an application. One without a web server is given a port, so that it registers. */
     ConfigurableApplicationContext run(WebApplicationType type, Class<?> configuration, String... properties) {
+        Stream<String> port =
+                type == WebApplicationType.NONE ? Stream.of("corrosion.discovery.port=7") : Stream.empty();
+        return runAsGiven(
+                type, configuration, Stream.concat(port, Stream.of(properties)).toArray(String[]::new));
+    }
+
+    ConfigurableApplicationContext runAsGiven(WebApplicationType type, Class<?> configuration, String... properties) {
         ConfigurableApplicationContext context = new SpringApplicationBuilder(App.class, configuration)
                 .web(type)
                 .initializers(starting -> starting.getBeanFactory().registerSingleton("corrosion", node))
