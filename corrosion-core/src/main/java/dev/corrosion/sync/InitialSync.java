@@ -116,10 +116,9 @@ public final class InitialSync {
         boolean comparedAll = goals.size() == facts.members().size();
         boolean hasCluster = metSource || !comparedAll || facts.refused() || isPeerCopying();
         int sources = sources().size();
-        // A new node that a seed node refuses is not the first one, however long it waits and whichever new nodes it
-        // meets.
-        // On a busy machine the refusal may come after the search. A node that has served alone for long is left in
-        // service.
+        // A new node that a seed node refuses is not the first one, however long it waits and whichever new
+        // nodes it meets. On a busy machine the refusal may come after the search. A node that has served
+        // alone for long is left in service.
         refused = start == Start.JOINING
                 && facts.refused()
                 && sources == 0
