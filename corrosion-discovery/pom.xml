@@ -69,9 +69,14 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- This and the next five: clients whose calls the load balancer follows, if the application has them. -->
+      <!-- This and the next six: clients whose calls the load balancer follows, if the application has them. -->
       <groupId>org.springframework</groupId>
       <artifactId>spring-webflux</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor.netty</groupId>
+      <artifactId>reactor-netty-http</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -157,6 +162,17 @@
       <!-- Spring gRPC needs it in processing ahead of time. -->
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- This and the next: for the comparison with Spring Cloud's own load balancer. -->
+      <groupId>org.eclipse.jetty</groupId>
+      <artifactId>jetty-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-starter-circuitbreaker-reactor-resilience4j</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -82,8 +82,7 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
     }
 
     private long weight() {
-        String weight = getMetadata().getOrDefault("weight", "");
-        return weight.matches("[0-9]{1,18}") ? Long.parseLong(weight) : 1;
+        return Shares.weight(getMetadata().getOrDefault("weight", ""));
     }
 
     private Stream<CorrosionServiceInstance> with(Shares.@Nullable Weight weight) {

@@ -137,7 +137,7 @@ class GatewayIT {
     }
 
     @Test
-    void lostInstancesFailOnlyCallsWithoutRetryUntilDetected() throws Exception {
+    void lostInstancesFailCallsOnlyUntilDetected() throws Exception {
         AtomicBoolean go = new AtomicBoolean(true);
         ScheduledExecutorService clock = Executors.newScheduledThreadPool(2);
         List<Call> tried = new ArrayList<>();
@@ -152,43 +152,43 @@ class GatewayIT {
                 .toList();
         await().until(() -> isWarm(tried) && isWarm(plain));
         assertThat(completed(plain, 0)).noneMatch(Call::failed);
+        assertThat(completed(tried, 0)).noneMatch(Call::failed);
 
         paused.pause();
-        assertFailuresEndWithDetection("kill -STOP", plain, 2);
-        nextRound(tried);
-        completed(tried, 0); // a call that still waits for the suspended process has its only retry ahead
+        assertFailuresEndWithDetection("kill -STOP", List.of(tried, plain), 2);
+        completed(tried, 0); // some calls still wait for the suspended process
         await().until(() -> isWarm(tried) && isWarm(plain));
-        long sinceKill = System.nanoTime();
         killed.kill();
-        assertFailuresEndWithDetection("kill -9", plain, 1);
+        assertFailuresEndWithDetection("kill -9", List.of(tried, plain), 1);
         go.set(false);
         assertThat(running).noneMatch(ScheduledFuture::isDone); // a task that throws an exception is done
         clock.shutdown();
         assertThat(clock.awaitTermination(2, TimeUnit.MINUTES)).isTrue();
 
-        assertThat(tried.stream().filter(Call::failed).map(call -> call.describe(sinceKill)))
-                .as("failures of %d calls with retries, by seconds after the kill", tried.size())
-                .isEmpty();
         assertThat(gateway.rows("SELECT id FROM orders")).isNotEmpty();
         await().untilAsserted(() -> assertThat(gateway.rows(UNSHIPPED)).isEmpty());
     }
 
-    private static void assertFailuresEndWithDetection(String event, List<Call> calls, int remaining) {
+    private static void assertFailuresEndWithDetection(String event, List<List<Call>> series, int remaining) {
         long since = System.nanoTime();
         for (SampleNode node : nodes) {
             if (node != paused && node != killed) {
                 await().until(() -> node.get("/api/services").path("stock").size() == remaining);
             }
         }
-        nextRound(calls); // the load balancers learn of it after the catalogue
-        assertThat(nextRound(calls)).as("calls after %s was detected", event).noneMatch(Call::failed);
-        System.out.printf(
-                "%s: calls without retries that failed: %s%n",
-                event,
-                completed(calls, 0).stream()
-                        .filter(call -> call.sentNanos() > since && call.failed())
-                        .map(call -> call.describe(since))
-                        .toList());
+        for (List<Call> calls : series) {
+            nextRound(calls); // the load balancers learn of it after the catalogue
+            assertThat(nextRound(calls))
+                    .as("calls after %s was detected", event)
+                    .noneMatch(Call::failed);
+            System.out.printf(
+                    "%s: calls that failed: %s%n",
+                    event,
+                    completed(calls, 0).stream()
+                            .filter(call -> call.sentNanos() > since && call.failed())
+                            .map(call -> call.describe(since))
+                            .toList());
+        }
     }
 
     /** Returns calls that are sent from now on, with their results. */

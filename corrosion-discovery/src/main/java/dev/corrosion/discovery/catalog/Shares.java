@@ -56,6 +56,13 @@ public final class Shares {
 
     private Shares() {}
 
+    /** Returns the weight that a value of the metadata {@code weight} states; 1 if it is no number. */
+    public static long weight(String metadata) {
+        String text = metadata.strip();
+        boolean number = !text.isEmpty() && text.length() < 19 && text.chars().allMatch(c -> c >= '0' && c <= '9');
+        return number ? Long.parseLong(text) : 1;
+    }
+
     /** Returns the weights of the rows that callers choose from, by key; none for a service in which no row has a share. */
     public static Map<String, Weight> byKey(Stream<Row> chosen) {
         Map<String, Weight> byKey = new HashMap<>();

@@ -1,11 +1,17 @@
 package dev.corrosion.discovery.loadbalancer;
 
 import dev.corrosion.discovery.loadbalancer.Chooser.Outcome;
+import dev.corrosion.internal.Pool;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +27,6 @@ import org.springframework.cloud.client.loadbalancer.ResponseData;
 import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
 import org.springframework.cloud.loadbalancer.core.SelectedInstanceCallback;
-import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
@@ -30,10 +35,7 @@ import reactor.core.publisher.Mono;
 final class AdaptiveLoadBalancer
         implements ReactorServiceInstanceLoadBalancer, LoadBalancerLifecycle<Object, Object, ServiceInstance> {
 
-    /**
-     * The retry budget, in fifths of a request. Each answer below status 500 earns one. Sending a request again costs
-     * five, and a further connection one. So retries dry up when no instance answers.
-     */
+    /** The retry budget counts fifths of a request. Each answer below status 500 earns one, so retries dry up in an outage. */
     private static final int COST_OF_REQUEST = 5;
 
     private static final int MAX_BUDGET = 50 * COST_OF_REQUEST;
@@ -49,17 +51,24 @@ final class AdaptiveLoadBalancer
     final CompletableFuture<AdaptiveLoadBalancer> inUse = new CompletableFuture<>();
 
     private final ClientSettings settings;
+    private final Supplier<List<ServiceInstance>> registered;
+    private final Duration moveWithin;
     private final long origin = System.nanoTime();
 
     /** Guarded by this, like the budget. */
     private final Chooser chooser;
 
     private int budget = MAX_BUDGET;
+    private volatile List<ServiceInstance> shown = List.of();
 
-    AdaptiveLoadBalancer(String service, ClientSettings settings) {
+    /** @param registered returns the instances in the catalogue without blocking */
+    AdaptiveLoadBalancer(
+            String service, ClientSettings settings, Supplier<List<ServiceInstance>> registered, Duration moveWithin) {
         this.service = service;
         this.settings = settings;
-        this.chooser = new Chooser(settings.zone(), new SplittableRandom(), this::onEjectedOrRestored);
+        this.registered = registered;
+        this.moveWithin = moveWithin;
+        this.chooser = new Chooser(settings.zone(), new SplittableRandom(), this::onEjectedOrRestored, this::checkPort);
     }
 
     private long now() {
@@ -69,53 +78,55 @@ final class AdaptiveLoadBalancer
     @Override
     @SuppressWarnings("rawtypes")
     public Mono<Response<ServiceInstance>> choose(Request request) {
-        ServiceInstanceListSupplier supplier = settings.supplier();
-        return supplier.get(request).next().map(instances -> {
-            Attempts attempts = request == null ? null : Attempts.of(request);
-            ServiceInstance chosen = choose(instances, toAvoid(request, attempts));
+        Attempts attempts = Attempts.of(request);
+        ServiceInstance moved = attempts == null ? null : attempts.movedTo();
+        if (moved != null) {
+            return Mono.just(respond(moved));
+        }
+        return settings.supplier().get(request).next().map(instances -> {
+            ServiceInstance chosen = choose(instances, request);
             if (chosen == null) {
                 log.warn("No servers available for service: {}", service);
                 return new EmptyResponse();
+            } else if (attempts != null) {
+                attempts.chosen(this, instances, chosen);
             }
-            inUse.complete(this);
-            if (attempts != null) {
-                attempts.choose(chosen);
-            }
-            if (supplier instanceof SelectedInstanceCallback callback) {
-                callback.selectedServiceInstance(chosen);
-            }
-            return new DefaultResponse(chosen);
+            return respond(chosen);
         });
     }
 
-    private List<ServiceInstance> toAvoid(@Nullable Request<?> request, @Nullable Attempts attempts) {
-        if (settings.avoidsPrevious()
-                && request != null
-                && request.getContext() instanceof RetryableRequestContext retry
-                && retry.getPreviousServiceInstance() != null) {
-            return List.of(retry.getPreviousServiceInstance());
+    private Response<ServiceInstance> respond(ServiceInstance chosen) {
+        inUse.complete(this);
+        if (settings.supplier() instanceof SelectedInstanceCallback callback) {
+            callback.selectedServiceInstance(chosen);
         }
-        return attempts == null || !settings.retries() ? List.of() : attempts.tried();
+        return new DefaultResponse(chosen);
     }
 
-    private synchronized @Nullable ServiceInstance choose(List<ServiceInstance> all, List<ServiceInstance> avoided) {
-        chooser.update(all, now());
-        ServiceInstance other = avoided.isEmpty() ? null : chooser.chooseOther(avoided, now());
+    private synchronized @Nullable ServiceInstance choose(List<ServiceInstance> all, @Nullable Request<?> request) {
+        chooser.update(registered.get(), all, now());
+        ServiceInstance other = settings.avoidsPrevious()
+                        && request != null
+                        && request.getContext() instanceof RetryableRequestContext retry
+                        && retry.getPreviousServiceInstance() != null
+                ? chooser.chooseOther(retry.getPreviousServiceInstance(), 0)
+                : null;
         return other == null ? chooser.choose(now()) : other;
     }
 
-    /** Follows the calls of all blocking clients. Reactive ones have to bring their attempts, to report cancellations. */
+    /** This method and the next two follow the calls of blocking clients. */
     @Override
     public void onStart(Request<Object> request) {
         Attempts given = Attempts.OF_NEXT_REQUEST.get();
         Attempts.OF_NEXT_REQUEST.remove();
-        if (Attempts.of(request) == null
+        Attempts earlier = Attempts.of(request);
+        if ((earlier == null || !earlier.reactive)
                 && request.getContext() instanceof RequestDataContext context
                 && context.getClientRequest() != null) {
             Map<String, Object> attributes = context.getClientRequest().getAttributes();
             try {
                 if (!attributes.containsKey(ServerWebExchange.LOG_ID_ATTRIBUTE)) {
-                    attributes.put(Attempts.ATTRIBUTE, given == null ? new Attempts() : given);
+                    attributes.put(Attempts.ATTRIBUTE, given == null ? new Attempts(false) : given);
                 }
             } catch (UnsupportedOperationException ofWebClient) {
                 log.trace("Calls to {} are not followed, since the application has its own filter", service);
@@ -125,28 +136,29 @@ final class AdaptiveLoadBalancer
 
     @Override
     public void onStartRequest(Request<Object> request, Response<ServiceInstance> response) {
+        if (Attempts.of(request) == null) { // with spring-retry, the instance was chosen for another request object
+            onStart(request);
+        }
         Attempts attempts = Attempts.of(request);
-        ServiceInstance instance = response.getServer();
-        if (attempts != null && instance != null) {
-            if (request.getContext() instanceof RetryableRequestContext) {
-                attempts.retriedByApplication();
-            }
-            attempts.start(this, request, instance);
+        if (attempts != null && !attempts.reactive && response.getServer() != null) {
+            attempts.chosenIfUnknown(this, response.getServer());
+            attempts.retriedByApplication = request.getContext() instanceof RetryableRequestContext;
+            attempts.start();
         }
     }
 
     @Override
     public void onComplete(CompletionContext<Object, ServiceInstance, Object> completion) {
         Attempts attempts = Attempts.of(completion.getLoadBalancerRequest());
-        if (attempts == null) {
+        if (attempts == null || attempts.reactive) {
             return;
         }
         if (completion.getThrowable() != null) {
-            attempts.failed(Failure.of(completion.getThrowable()));
+            attempts.end(new Causes(completion.getThrowable()).outcome());
         } else if (completion.getClientResponse() instanceof ResponseData data && data.getHttpStatus() != null) {
             attempts.answered(data.getHttpStatus().value());
         } else if (completion.getClientResponse() instanceof ClientHttpResponse) { // its status could not be read
-            attempts.failed(Failure.NO_ANSWER);
+            attempts.end(Outcome.FAILURE);
         } else {
             attempts.cancel();
         }
@@ -163,17 +175,38 @@ final class AdaptiveLoadBalancer
         }
     }
 
-    synchronized boolean allowRetry(List<ServiceInstance> tried, boolean sendAgain) {
-        int cost = sendAgain ? COST_OF_REQUEST : 1;
-        if (!settings.retries() || chooser.chooseOther(tried, now()) == null) {
-            return false;
-        } else if (budget < cost) {
+    /** Returns the instance for a second attempt, or null if there is none. Sending a request again costs budget. */
+    synchronized @Nullable ServiceInstance move(
+            List<ServiceInstance> allowed, ServiceInstance tried, long elapsed, boolean sendAgain) {
+        chooser.update(registered.get(), allowed, now());
+        // A request may be what kills the instances, so it is never sent again to the last one.
+        ServiceInstance other = chooser.chooseOther(tried, sendAgain ? 2 : 0);
+        if (other == null || !settings.retries() || elapsed > moveWithin.toNanos()) {
+            return null;
+        } else if (sendAgain && budget < COST_OF_REQUEST) {
             retriesOverBudget.incrementAndGet();
-            return false;
+            return null;
         }
-        budget -= cost;
+        budget -= sendAgain ? COST_OF_REQUEST : 0;
         retries.incrementAndGet();
-        return true;
+        return other;
+    }
+
+    /** Most clients do not say which host has refused a connection, so the load balancer connects to the instance itself. */
+    private void checkPort(InstanceState state) {
+        ServiceInstance instance = state.instance;
+        Pool.elastic().schedule(() -> {
+            boolean refused = false;
+            try (Socket socket = new Socket()) {
+                int timeout = (int) Chooser.CHECK_INTERVAL.toMillis();
+                socket.connect(new InetSocketAddress(instance.getHost(), instance.getPort()), timeout);
+            } catch (IOException | IllegalArgumentException e) {
+                refused = new Causes(e).outcome() == Outcome.REFUSED;
+            }
+            synchronized (this) {
+                chooser.portChecked(state, refused, now());
+            }
+        });
     }
 
     private void onEjectedOrRestored(InstanceState state) {
@@ -189,16 +222,14 @@ final class AdaptiveLoadBalancer
     /** Asks for the present instances, since the last call may be long ago. Does not fail. */
     Mono<Void> refresh() {
         return Mono.defer(() -> settings.supplier().get().next())
-                .doOnNext(this::update)
+                .doOnNext(instances -> shown = instances)
                 .onErrorComplete() // the calls report it
                 .then();
     }
 
-    private synchronized void update(List<ServiceInstance> instances) {
-        chooser.update(instances, now());
-    }
-
+    /** Returns the instances of the latest {@link #refresh}, since the list of a call may depend on its request. */
     synchronized List<InstanceView> instances() {
+        chooser.update(registered.get(), shown, now());
         List<InstanceState> listed = chooser.listed(now());
         return listed.stream().map(one -> InstanceView.of(one, chooser, now())).toList();
     }

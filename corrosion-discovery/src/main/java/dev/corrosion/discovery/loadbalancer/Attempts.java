@@ -1,111 +1,136 @@
 package dev.corrosion.discovery.loadbalancer;
 
 import dev.corrosion.discovery.loadbalancer.Chooser.Outcome;
+import java.io.IOException;
+import java.net.URI;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.RequestDataContext;
-import org.springframework.cloud.client.loadbalancer.Response;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * The attempts of one call, and the rule for another one. It is an attribute of the request, by which a client and the
- * {@link AdaptiveLoadBalancer} tell each other what has happened. Thread-safe.
+ * The one or two attempts of a call, and the rule for the second. It is an attribute of the request, by which a client and
+ * the {@link AdaptiveLoadBalancer} tell each other what has happened. Thread-safe.
  */
 final class Attempts {
 
     static final String ATTRIBUTE = Attempts.class.getName();
 
-    /** For a client whose requests have no attributes. The load balancer takes it when it sees the request first. */
+    /** For clients whose requests have no attributes. The load balancer takes it when it sees the request first. */
     static final ThreadLocal<@Nullable Attempts> OF_NEXT_REQUEST = new ThreadLocal<>();
-
-    private static final int MAX_ATTEMPTS = 3;
 
     private static final List<String> RETRY_LIBRARIES =
             List.of("org.springframework.retry.", "org.springframework.core.retry.", "io.github.resilience4j.retry.");
 
-    /** These two are used on the threads of suppliers, while {@link #startNext} holds the lock. */
-    private final List<ServiceInstance> tried = new CopyOnWriteArrayList<>();
+    interface BlockingAttempt<T> {
+        T run(boolean second) throws IOException;
+    }
 
-    private volatile @Nullable ServiceInstance chosen;
+    /** Reactive clients report their attempts themselves, since Spring Cloud does not report cancellations. */
+    final boolean reactive;
+
+    volatile boolean retriedByApplication;
 
     private @Nullable AdaptiveLoadBalancer balancer;
-    private @Nullable Request<?> request;
+    private List<ServiceInstance> allowed = List.of();
+    private @Nullable ServiceInstance target;
     private Chooser.@Nullable Call call;
-    private int failures;
-    private boolean sentAgain;
-    private boolean retriedByApplication;
+    private long started;
+    private boolean answered;
+    private boolean moved;
 
-    /** A cancellation can overtake the start of an attempt. */
-    private boolean closed;
+    Attempts(boolean reactive) {
+        this.reactive = reactive;
+    }
 
     /** Returns null if the request is not one of HTTP, or if no client follows it. */
-    static @Nullable Attempts of(Request<?> request) {
-        return request.getContext() instanceof RequestDataContext context
+    static @Nullable Attempts of(@Nullable Request<?> request) {
+        return request != null
+                        && request.getContext() instanceof RequestDataContext context
                         && context.getClientRequest() != null
                         && context.getClientRequest().getAttributes().get(ATTRIBUTE) instanceof Attempts attempts
                 ? attempts
                 : null;
     }
 
-    synchronized void retriedByApplication() {
-        retriedByApplication = true;
+    /** Returns whether a request may be sent twice: a GET or HEAD whose headers announce no body. */
+    static boolean isSafe(HttpMethod method, HttpHeaders headers) {
+        return (method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD))
+                && Objects.requireNonNullElse(headers.getFirst(HttpHeaders.CONTENT_LENGTH), "0")
+                        .equals("0")
+                && !headers.containsHeader(HttpHeaders.TRANSFER_ENCODING);
     }
 
-    void choose(ServiceInstance instance) {
-        chosen = instance;
+    /** Returns an action that undoes what interceptors do to these headers from now on. */
+    static Runnable restorer(HttpHeaders headers) {
+        HttpHeaders original = HttpHeaders.copyOf(headers);
+        return () -> {
+            if (!original.equals(HttpHeaders.copyOf(headers))) { // unchanged ones may be read-only
+                headers.clear();
+                headers.putAll(original);
+            }
+        };
     }
 
-    /** Returns the instances to avoid. */
-    List<ServiceInstance> tried() {
-        return tried;
-    }
-
-    /** @param instance is ignored if the client has asked the load balancer, since Gateway passes on a partial copy */
-    synchronized void start(AdaptiveLoadBalancer by, Request<?> of, ServiceInstance instance) {
-        ServiceInstance target = Objects.requireNonNullElse(chosen, instance);
-        cancel();
-        chosen = null;
+    /** @param among the instances that the request may go to */
+    synchronized void chosen(AdaptiveLoadBalancer by, List<ServiceInstance> among, ServiceInstance instance) {
         balancer = by;
-        request = of;
-        call = closed ? null : by.start(target);
-        tried.add(target);
+        allowed = among;
+        target = instance;
     }
 
-    /** Chooses the instance for a retry and starts the attempt, for a client that does not do that itself. Blocks. */
-    synchronized @Nullable ServiceInstance startNext() {
-        if (balancer == null || request == null) {
-            return null;
-        }
-        ServiceInstance next =
-                balancer.choose(request).mapNotNull(Response::getServer).block();
-        if (next != null) {
-            start(balancer, request, next);
-        }
-        return next;
+    synchronized void chosenIfUnknown(AdaptiveLoadBalancer by, ServiceInstance instance) {
+        chosen(by, allowed, Objects.requireNonNullElse(target, instance));
+    }
+
+    /** Returns the instance of the second attempt, if there is one. */
+    synchronized @Nullable ServiceInstance movedTo() {
+        return moved ? target : null;
+    }
+
+    /** Returns a URI with the address of the chosen instance. */
+    synchronized URI atTarget(URI uri) {
+        return target == null
+                ? uri
+                : URI.create(uri.getScheme() + ":"
+                        + LoadBalancerUriTools.reconstructURI(target, uri).getRawSchemeSpecificPart());
+    }
+
+    synchronized boolean isTarget(URI uri) {
+        return target != null && atTarget(uri).equals(uri);
+    }
+
+    synchronized boolean isRunning() {
+        return call != null;
+    }
+
+    synchronized void start() {
+        cancel();
+        started = System.nanoTime();
+        call = balancer == null || target == null ? null : balancer.start(target);
     }
 
     synchronized void answered(int status) {
+        answered = true;
         end(status >= 500 ? Outcome.FAILURE : status >= 400 ? Outcome.REJECTED : Outcome.SUCCESS);
     }
 
-    synchronized void failed(Failure failure) {
-        end(failure == Failure.CANCELLED ? Outcome.CANCELLED : Outcome.FAILURE);
-    }
-
-    /** Ends an attempt that has not ended yet. Spring Cloud does not report cancellations and errors of the JVM. */
-    synchronized void cancel() {
+    /** Ends an attempt that has not ended yet. */
+    void cancel() {
         end(Outcome.CANCELLED);
     }
 
-    private void end(Outcome outcome) {
+    synchronized void end(Outcome outcome) {
         if (balancer != null && call != null) {
             balancer.end(call, outcome);
         }
@@ -113,35 +138,58 @@ final class Attempts {
     }
 
     /**
-     * Returns whether to make another attempt after an exception, and takes it from the budget. A request is sent a
-     * second time at most, since it may be what kills or blocks the instances.
+     * Ends an attempt that has failed. Returns whether the call moves, and then makes another instance the target.
      *
-     * @param repeatable whether the body can be sent again
+     * @param safe whether the request may be sent twice
+     * @param unwritten whether the client has not even asked for the request, which Reactor Netty does once it is connected
      */
-    synchronized boolean retry(HttpMethod method, boolean repeatable, Throwable thrown) {
-        Failure failure = Failure.of(thrown);
-        failed(failure);
-        boolean sendAgain = failure == Failure.NO_ANSWER
-                && (method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD))
-                && !sentAgain
-                && !retriedByApplication
-                && !isInRetryLoop();
-        sentAgain |= sendAgain;
-        return (sendAgain || failure == Failure.NOT_SENT)
-                && repeatable
-                && ++failures < MAX_ATTEMPTS
-                && balancer != null
-                && balancer.allowRetry(tried, sendAgain);
+    synchronized boolean move(Throwable thrown, boolean safe, boolean unwritten) {
+        Causes causes = new Causes(thrown);
+        end(causes.outcome());
+        if (moved || answered || balancer == null || target == null || !causes.isConnectionFailure()) {
+            return false;
+        }
+        boolean notSent = (unwritten || safe) && causes.isRefusalBy(target);
+        ServiceInstance other = notSent || (safe && !retriedByApplication && !isInRetryLoop())
+                ? balancer.move(allowed, target, System.nanoTime() - started, !notSent)
+                : null;
+        moved = other != null;
+        target = moved ? other : target;
+        return moved;
     }
 
-    /** Repeats an attempt while the predicate accepts its error, and ends it if the subscriber cancels. */
-    <T> Mono<T> run(Supplier<Mono<T>> attempt, Predicate<Throwable> retry) {
-        return Mono.defer(attempt).retryWhen(Retry.indefinitely().filter(retry)).doFinally(signal -> close());
+    /** Runs the call of a blocking client. An exception of another type stems from an interceptor. */
+    <T> T runBlocking(boolean safe, BlockingAttempt<T> attempt) throws IOException {
+        for (boolean second = false; ; second = true) {
+            OF_NEXT_REQUEST.set(this);
+            try {
+                return attempt.run(second);
+            } catch (IOException e) {
+                if (!move(e, safe, false)) {
+                    throw e;
+                }
+            } finally {
+                OF_NEXT_REQUEST.remove();
+                cancel();
+            }
+        }
     }
 
-    private synchronized void close() {
-        closed = true;
-        cancel();
+    /** Runs the call of a reactive client, and again if the predicate moves it. */
+    static <T> Mono<T> run(Supplier<Mono<T>> attempt, Predicate<Throwable> move) {
+        return Mono.defer(attempt).retryWhen(Retry.indefinitely().filter(move));
+    }
+
+    /** Reports an attempt of a reactive client at the chosen instance. */
+    <T> Mono<T> follow(Mono<T> attempt, ToIntFunction<T> status) {
+        return Mono.using(
+                () -> {
+                    start();
+                    return attempt;
+                },
+                same -> same.doOnNext(response -> answered(status.applyAsInt(response)))
+                        .doOnError(thrown -> end(new Causes(thrown).outcome())),
+                same -> cancel());
     }
 
     /** Finds RetryTemplate, {@code @Retryable}, Resilience4j, and the retry filter of Gateway for Web MVC. */

@@ -3,55 +3,55 @@ package dev.corrosion.discovery.loadbalancer;
 import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.discovery.loadbalancer.InstanceState.Phase;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Chooses the instances of one service for one caller. They take turns by weight, and none gets more than its turn for
- * answering fast. One that is slower than the others gets fewer turns. One whose calls fail or hang, while those of the
- * others do not, is taken out and gets single probes.
+ * Chooses the instances of one service for one caller. They take turns by weight. One that is slower than the others gets
+ * fewer turns. One whose calls fail or hang, while those of the others do not, is taken out and gets single probes.
  *
  * <p>A state machine without clock and threads: times are arguments, in nanoseconds from any fixed origin near zero.
  */
 final class Chooser {
 
     static final int FAILURES_IN_A_ROW = 5;
-    private static final int LATE_CALLS_IN_A_ROW = 3;
+    static final int LATE_CALLS_IN_A_ROW = 3;
 
-    /** A zone keeps its calls while it has two thirds of the capacity of an average zone. */
-    private static final double ZONE_HEADROOM = 1.5;
+    /** The interval of the connections that check a port, and their timeout. */
+    static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
+    private static final String OTHERS_ANSWERED = " while other instances answered";
     private static final long PLAN_INTERVAL = Duration.ofMillis(250).toNanos();
 
-    /** An instance that comes back later counts as new. Lists that depend on the request bring it back sooner. */
-    private static final long FORGOTTEN_AFTER = Duration.ofSeconds(5).toNanos();
+    /** Bounds the instances of other registries, of which the catalogue does not say when they leave. */
+    private static final int MAX_UNLISTED = 10_000;
 
     enum Outcome {
         SUCCESS,
         /** Status 4xx. Its latency is ignored, since an instance that rejects all calls would look fastest. */
         REJECTED,
         FAILURE,
+        /** A failure to connect, to the instance or to another host, such as the target of a redirect. */
+        REFUSED,
         CANCELLED
     }
 
     /** One request to one instance. */
     static final class Call {
-        final InstanceState target;
+        private final InstanceState target;
         private final long start;
+        private final long lateAt;
         private final boolean probe;
         private boolean late;
         private boolean ended;
@@ -59,6 +59,7 @@ final class Chooser {
         private Call(InstanceState target, long start) {
             this.target = target;
             this.start = start;
+            this.lateAt = start + target.latency.lateAfter();
             this.probe = !target.inUse();
         }
     }
@@ -69,94 +70,80 @@ final class Chooser {
         }
     }
 
+    final Rotation rotation = new Rotation();
+
     private final @Nullable String zone;
     private final RandomGenerator random;
     private final Consumer<InstanceState> onEjectedOrRestored;
+    private final Consumer<InstanceState> checkPort;
     private final Map<Key, InstanceState> states = new HashMap<>();
-    private final Rotation rotation = new Rotation();
-    private final Latencies latencies = new Latencies();
     private final OutlierDetector failures = new OutlierDetector(FAILURES_IN_A_ROW);
     private final OutlierDetector lateCalls = new OutlierDetector(LATE_CALLS_IN_A_ROW);
+    private final Queue<Call> notLateYet = new PriorityQueue<>(Comparator.comparingLong(call -> call.lateAt));
 
-    /** Calls that are not late yet, in the order of their start. */
-    private final Deque<Call> recent = new ArrayDeque<>();
-
+    private List<ServiceInstance> registered = List.of();
     private List<ServiceInstance> instances = List.of();
     private List<InstanceState> listed = List.of();
-    private int zones;
-
-    /** Factor for the weights outside of the preferred zone; 0 while that needs no help. */
-    double shareOfOtherZones;
-
-    /** The part of their weight that the instances without a rule have. A canary shrinks with them, to keep its share. */
-    private double shareOfRest;
-
-    /** Number of further instances that may be taken out. */
-    private int spare;
-
     private long nextPlan;
     private int badCallsInUse;
 
-    /** @param zone the zone to prefer, if any */
-    Chooser(@Nullable String zone, RandomGenerator random, Consumer<InstanceState> onEjectedOrRestored) {
+    /**
+     * @param zone the zone to prefer, if any
+     * @param checkPort starts to connect to an instance, and reports the result to {@link #portChecked} later
+     */
+    Chooser(
+            @Nullable String zone,
+            RandomGenerator random,
+            Consumer<InstanceState> onEjectedOrRestored,
+            Consumer<InstanceState> checkPort) {
         this.zone = zone;
         this.random = random;
         this.onEjectedOrRestored = onEjectedOrRestored;
+        this.checkPort = checkPort;
     }
 
-    /** Sets the instances to choose from. Takes constant time if the list is the same object as before. */
+    /**
+     * Sets the instances. Takes constant time if the lists are the same objects as before.
+     *
+     * @param inCatalogue tells which instances are new or gone
+     * @param allowed those that the next call may go to, which may depend on its cookies or hints
+     */
     @SuppressWarnings("ReferenceEquality")
-    void update(List<ServiceInstance> now, long time) {
-        if (now != instances && !now.equals(instances)) {
-            list(now, time);
+    void update(List<ServiceInstance> inCatalogue, List<ServiceInstance> allowed, long now) {
+        if (inCatalogue != registered) {
+            Set<Key> gone = registered.stream().map(Key::new).collect(Collectors.toSet());
+            for (ServiceInstance instance : inCatalogue) {
+                if (!gone.remove(new Key(instance)) && !registered.isEmpty()) {
+                    state(instance).rampStart = now;
+                }
+            }
+            gone.forEach(states::remove);
         }
-        instances = now;
+        if (inCatalogue != registered || (allowed != instances && !allowed.equals(instances))) {
+            list(allowed, now);
+        }
+        registered = inCatalogue;
+        instances = allowed;
     }
 
     private void list(List<ServiceInstance> all, long now) {
-        listed.forEach(state -> state.unlistedSince = now);
-        states.values().removeIf(state -> now - state.unlistedSince > FORGOTTEN_AFTER);
-        boolean first = states.isEmpty();
-        Set<ServiceInstance> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
-        distinct.addAll(all);
-        boolean repeated = distinct.size() < all.size(); // by a supplier that applies weights itself
-        boolean weighted = !repeated && all.stream().anyMatch(instance -> weight(instance) > 0);
-        Set<String> zoneNames = new HashSet<>();
-        List<InstanceState> next = new ArrayList<>();
-        int offset = random.nextInt(all.size() + 1);
-        for (ServiceInstance instance : all) {
-            InstanceState state = states.computeIfAbsent(new Key(instance), key -> new InstanceState(instance));
-            boolean isNew = state.calls == 0 && state.weight == 0;
-            if (state.unlistedSince != Long.MAX_VALUE) {
-                state.unlistedSince = Long.MAX_VALUE;
-                state.instance = instance;
-                state.weight = 0;
-                state.local = zone == null || zone.equalsIgnoreCase(metadata(instance, "zone"));
-                String rule = metadata(instance, Shares.METADATA);
-                state.hasShareOfRule = !rule.isEmpty() && !rule.equals(Shares.REST.sentence());
-                next.add(state);
-            }
-            state.weight += weighted ? weight(instance) : 1;
-            if (isNew) {
-                rotation.place(state, ((next.size() + offset) % all.size() + 0.5) / all.size());
-                state.rampStart = first ? InstanceState.NEVER : now;
-            }
-            zoneNames.add(metadata(instance, "zone").toLowerCase(Locale.ROOT));
+        if (states.size() > registered.size() + all.size() + MAX_UNLISTED) {
+            states.clear();
         }
-        listed = next;
-        zones = zoneNames.size();
+        listed = all.stream()
+                .map(one -> state(one).describe(one, zone))
+                .distinct()
+                .toList();
+        ToLongFunction<ServiceInstance> weight = one -> Shares.weight(InstanceState.metadata(one, "weight"));
+        // A supplier that applies weights itself repeats instances.
+        boolean weighted = listed.size() == all.size() && all.stream().anyMatch(one -> weight.applyAsLong(one) > 0);
+        all.forEach(one -> state(one).weight += weighted ? (double) weight.applyAsLong(one) : 1);
         nextPlan = now;
     }
 
-    static String metadata(ServiceInstance instance, String key) {
-        Map<String, String> metadata = instance.getMetadata();
-        return metadata == null ? "" : String.valueOf(metadata.getOrDefault(key, ""));
-    }
-
-    private static int weight(ServiceInstance instance) {
-        String text = metadata(instance, "weight").strip();
-        boolean number = !text.isEmpty() && text.length() < 10 && text.chars().allMatch(c -> c >= '0' && c <= '9');
-        return number ? Integer.parseInt(text) : 1;
+    private InstanceState state(ServiceInstance instance) {
+        return states.computeIfAbsent(
+                new Key(instance), key -> new InstanceState(instance, 0.5 - random.nextDouble(), onEjectedOrRestored));
     }
 
     /** Returns the instance whose turn it is, or null if there are no instances. */
@@ -164,41 +151,36 @@ final class Chooser {
         advance(now);
         while (!listed.isEmpty()) {
             InstanceState state = rotation.next();
-            if (state.inUse() && isSuspect(state)) {
-                if (takeOut(state, now) || delay(state)) {
-                    continue;
-                }
+            // The delay gives the place to another instance, in case that each n-th call is bad wherever it goes.
+            if (state.inUse() && state.isSuspect() && (takeOut(state, now) || rotation.delay(random.nextDouble()))) {
+                continue;
             } else if (!state.inUse() && now >= state.nextProbe) {
                 state.probed = true;
                 state.postponeProbe(now);
                 nextPlan = now;
             }
-            rotation.take(state, rate(state, now));
+            rotation.take();
             return state.instance;
         }
         return null;
     }
 
-    /** One late call is not enough, since a delay of the next ones would also delay finding an instance that hangs. */
-    private static boolean isSuspect(InstanceState state) {
-        return state.failures.series > 0 || state.lateCalls.series > 1;
-    }
-
-    /** Gives the place of an instance to another one, in case that each n-th call is a bad one wherever it goes. */
-    private boolean delay(InstanceState state) {
-        InstanceState next = rotation.peek();
-        return next != null && rotation.delay(state, isSuspect(next) ? state : next, random.nextDouble());
-    }
-
-    /** Returns the best instance for a retry, or null if there is no other one. */
-    @Nullable ServiceInstance chooseOther(Collection<ServiceInstance> tried, long now) {
-        advance(now);
-        List<Key> keys = tried.stream().map(Key::new).toList();
+    /**
+     * Returns the best instance for a second attempt, or null if there is none.
+     *
+     * @param leastInUse the number of other instances that have to be in use
+     */
+    @Nullable ServiceInstance chooseOther(ServiceInstance tried, int leastInUse) {
         InstanceState best = null;
         double bestScore = Double.MAX_VALUE;
+        int inUse = 0;
         for (InstanceState state : listed) {
-            if (state.weight > 0 && !keys.contains(new Key(state.instance))) {
-                int rank = (state.inUse() ? 0 : 4) + (state.badCallsInARow() > 0 ? 2 : 0) + (state.local ? 0 : 1);
+            ServiceInstance other = state.instance;
+            boolean same = other.getPort() == tried.getPort() && other.getHost().equals(tried.getHost());
+            if (state.weight > 0 && !same && other.isSecure() == tried.isSecure()) {
+                boolean usable = state.inUse() && !state.refuses;
+                inUse += usable ? 1 : 0;
+                int rank = (usable ? 0 : 4) + (state.isSuspect() ? 2 : 0) + (state.local ? 0 : 1);
                 // Within a rank, a weighted draw decides, so that a canary gets no more retries than calls.
                 double draw = random.nextExponential() / state.weight;
                 double score = rank + draw / (1 + draw);
@@ -206,7 +188,7 @@ final class Chooser {
                 bestScore = Math.min(score, bestScore);
             }
         }
-        return best == null ? null : best.instance;
+        return best == null || inUse < leastInUse ? null : best.instance;
     }
 
     /** Returns null for an instance that this chooser does not know. */
@@ -218,45 +200,72 @@ final class Chooser {
         state.inFlight++;
         state.calls++;
         Call call = new Call(state, now);
-        recent.add(call);
+        if (state.latency.lateAfter() < Long.MAX_VALUE) {
+            notLateYet.add(call);
+        }
         return call;
     }
 
-    /** Has no effect if the call has ended already. */
     void end(Call call, Outcome outcome, long now) {
-        if (call.ended) {
-            return;
-        }
         findLateCalls(now);
         call.ended = true;
         InstanceState state = call.target;
         state.inFlight--;
         if (outcome == Outcome.CANCELLED) {
-            if (!call.late && now - call.start > latencies.typical()) { // probably by a timeout of the caller
+            if (!call.late && now - call.start > state.latency.typical()) { // probably by a timeout of the caller
                 onLateCall(call, now);
             }
             return;
         }
-        failures.add(state.failures, outcome == Outcome.FAILURE);
-        if (outcome == Outcome.SUCCESS) {
-            latencies.add(state.excess, now - call.start, call.probe, now);
+        boolean failed = outcome == Outcome.FAILURE || outcome == Outcome.REFUSED;
+        failures.add(state.failures, failed);
+        if (outcome == Outcome.REFUSED) {
+            check(state, now);
         }
-        if (call.late) {
-            if (state.phase == Phase.PAUSED && !state.probed) {
-                probeAtNextTurn(state, now);
-            }
-        } else if (outcome == Outcome.FAILURE) {
-            onBadCall(call, failures, state.failures, now);
-        } else {
+        if ((outcome == Outcome.SUCCESS && measure(call, now)) || (!call.late && !failed)) {
             onGoodCall(call, outcome, now);
+        } else if (!call.late) {
+            onBadCall(call, failures, state.failures, now);
+        } else if (state.phase == Phase.PAUSED && !state.probed) {
+            probeAtNextTurn(state, now);
+        }
+    }
+
+    /** Adds the latency of a call. Returns whether a late call is in time after all, since it has raised the norm. */
+    private boolean measure(Call call, long now) {
+        InstanceState state = call.target;
+        boolean lasting = call.late && call.start > state.lastGoodCall && state.lateCalls.series >= LATE_CALLS_IN_A_ROW;
+        if (state.latency.add(now - call.start, lasting, now)) {
+            nextPlan = now;
+            advance(now);
+        }
+        return lasting && now - call.start <= state.latency.lateAfter();
+    }
+
+    private void check(InstanceState state, long now) {
+        if (now >= state.nextCheck) {
+            state.nextCheck = now + CHECK_INTERVAL.toNanos();
+            state.refuses = true;
+            nextPlan = now;
+            checkPort.accept(state);
+        }
+    }
+
+    /** @param refused whether the instance has refused the connection; otherwise it has accepted it or not answered */
+    void portChecked(InstanceState state, boolean refused, long now) {
+        state.refuses = refused;
+        nextPlan = now;
+        if (!refused) {
+            probeAtNextTurn(state, now);
+        } else if (state.phase != Phase.EJECTED) {
+            state.takeOut(Phase.EJECTED, "it refused a connection", now);
         }
     }
 
     /** A call that hangs counts against its instance as soon as it is late, and not only when it times out. */
     private void findLateCalls(long now) {
-        long lateAfter = Latencies.LATE * latencies.typical();
-        while (!recent.isEmpty() && (recent.element().ended || now - recent.element().start > lateAfter)) {
-            Call call = recent.remove();
+        while (!notLateYet.isEmpty() && (notLateYet.element().ended || now > notLateYet.element().lateAt)) {
+            Call call = notLateYet.remove();
             if (!call.ended) {
                 onLateCall(call, now);
             }
@@ -275,14 +284,11 @@ final class Chooser {
             lateCalls.add(state.lateCalls, false);
         }
         state.lateCalls.series = 0;
+        state.lastGoodCall = Math.max(state.lastGoodCall, call.start);
         badCallsInUse = 0;
-        if (call.probe && !state.inUse()) {
-            boolean ejected = state.phase == Phase.EJECTED;
+        if ((call.probe || call.late) && !state.inUse()) {
             state.restore(now);
             nextPlan = now;
-            if (ejected) {
-                onEjectedOrRestored.accept(state);
-            }
         }
     }
 
@@ -300,104 +306,39 @@ final class Chooser {
             probeAtNextTurn(state, now);
         } else if (call.probe) {
             state.badProbes = 0;
-            if (state.phase == Phase.PAUSED) {
-                state.phase = Phase.EJECTED;
-                onEjectedOrRestored.accept(state);
-            }
+            state.enter(Phase.EJECTED);
         }
     }
 
     private void probeAtNextTurn(InstanceState state, long now) {
-        state.nextProbe = now;
-        nextPlan = now;
+        if (!state.refuses) {
+            state.nextProbe = now;
+            nextPlan = now;
+        }
     }
 
     private boolean takeOut(InstanceState state, long now) {
-        if (spare <= 0) {
+        if (rotation.spare <= 0) {
             return false;
         } else if (failures.isOutlier(state.failures)) {
-            state.takeOut(Phase.EJECTED, state.failures.series + " calls in a row failed", now);
-            onEjectedOrRestored.accept(state);
+            state.takeOut(Phase.EJECTED, state.failures.series + " calls in a row failed" + OTHERS_ANSWERED, now);
         } else if (lateCalls.isOutlier(state.lateCalls)) {
-            state.takeOut(Phase.PAUSED, state.lateCalls.series + " calls in a row were late", now);
+            state.takeOut(Phase.PAUSED, state.lateCalls.series + " calls in a row were late" + OTHERS_ANSWERED, now);
         } else {
             return false;
         }
-        plan(now);
+        nextPlan = now;
+        advance(now);
         return true;
     }
 
     private void advance(long now) {
         findLateCalls(now);
         if (now >= nextPlan) {
-            plan(now);
+            listed.stream().filter(state -> state.refuses).forEach(state -> check(state, now));
+            rotation.fill(listed, now);
+            nextPlan = now + PLAN_INTERVAL;
         }
-    }
-
-    /** Fills the rotation anew, and notes when that has to be done again. */
-    private void plan(long now) {
-        nextPlan = Long.MAX_VALUE;
-        List<InstanceState> candidates = new ArrayList<>();
-        spare = (int) listed.stream().filter(state -> state.weight > 0).count() / 2;
-        double rest = 0;
-        double restInUse = 0;
-        for (InstanceState state : listed) {
-            if (state.weight == 0) {
-                continue;
-            }
-            if (!state.inUse() && spare-- <= 0) { // a list can shrink until more than half of it is out
-                state.nextProbe = now;
-            }
-            rest += state.hasShareOfRule ? 0 : state.weight;
-            restInUse += state.hasShareOfRule || !state.inUse() ? 0 : state.weight * share(state, now);
-            if (state.inUse() || now >= state.nextProbe) {
-                candidates.add(state);
-            } else {
-                nextPlan = Math.min(nextPlan, state.nextProbe);
-            }
-        }
-        shareOfRest = restInUse == 0 ? 1 : restInUse / rest;
-        shareOfOtherZones = zone == null ? 1 : shareOfOtherZones(candidates, now);
-        rotation.clear();
-        for (InstanceState state : candidates) {
-            if (state.local || shareOfOtherZones > 0) {
-                rotation.add(state, rate(state, now));
-            }
-        }
-    }
-
-    /** Returns the factor for the weights in other zones at which these get the calls that the own zone cannot take. */
-    private double shareOfOtherZones(List<InstanceState> candidates, long now) {
-        double local = 0;
-        double remote = 0;
-        double capacity = 0;
-        for (InstanceState state : candidates) {
-            double rate = state.weight * share(state, now);
-            local += state.local ? rate : 0;
-            remote += state.local ? 0 : rate;
-            if (state.local && state.inUse()) {
-                // Without calls to others, the only instance of a zone could never be found to be an outlier.
-                boolean suspect = state.badCallsInARow() >= LATE_CALLS_IN_A_ROW;
-                capacity += suspect ? rate / 2 : rate;
-                nextPlan = suspect ? Math.min(nextPlan, now + PLAN_INTERVAL) : nextPlan;
-            }
-        }
-        double averageZone = listed.stream().mapToDouble(state -> state.weight).sum() / zones;
-        double kept = Math.min(1, ZONE_HEADROOM * capacity / averageZone);
-        return kept == 0 || remote == 0 ? 1 : local * (1 - kept) / (kept * remote);
-    }
-
-    private double rate(InstanceState state, long now) {
-        double share = share(state, now);
-        if (share < 1) {
-            nextPlan = Math.min(nextPlan, now + PLAN_INTERVAL);
-        }
-        return state.weight * share * (state.hasShareOfRule ? shareOfRest : 1) * (state.local ? 1 : shareOfOtherZones);
-    }
-
-    /** Returns the part of its weight that an instance has at present. */
-    double share(InstanceState state, long now) {
-        return state.inUse() ? Math.max(Latencies.MIN_SHARE, state.ramp(now) * latencies.share(state.excess, now)) : 1;
     }
 
     /** Returns the instances of the list, with the calls that have become late until now taken into account. */

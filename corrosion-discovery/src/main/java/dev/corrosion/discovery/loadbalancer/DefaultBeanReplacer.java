@@ -25,16 +25,17 @@ public final class DefaultBeanReplacer implements BeanPostProcessor {
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        if (!bean.getClass().getName().startsWith(SPRING_CLOUD) || !isDefinedBySpringCloud(name)) {
+        if (!bean.getClass().getName().startsWith("org.springframework.") || !isDefinedBySpringCloud(name)) {
             return bean;
         }
         return switch (bean.getClass().getSimpleName()) {
             case "RoundRobinLoadBalancer" -> balancer();
-            case "BlockingLoadBalancerClient" -> RestClientAttempts.create(beans);
+            case "BlockingLoadBalancerClient" -> new RestClientAttempts(beans);
             case "ReactorLoadBalancerExchangeFilterFunction" -> WebClientAttempts.create(beans);
             case "RetryableLoadBalancerExchangeFilterFunction" -> WebClientAttempts.createRetryable(beans);
-            case "ReactiveLoadBalancerClientFilter" -> GatewayAttempts.create(beans);
-            case "ProxyExchangeHandlerFunction" -> GatewayMvcAttempts.create(beans);
+            case "ReactiveLoadBalancerClientFilter" -> new GatewayAttempts(beans);
+            case "ProxyExchangeHandlerFunction" -> new GatewayMvcAttempts(beans);
+            case "ReactorNettyWebSocketClient" -> new WebSocketAttempts(bean);
             default -> bean;
         };
     }
@@ -50,8 +51,7 @@ public final class DefaultBeanReplacer implements BeanPostProcessor {
     private Object balancer() {
         Environment environment = beans.getBean(Environment.class);
         String service = String.valueOf(LoadBalancerClientFactory.getName(environment));
-        ClientSettings settings = ClientSettings.read(service, beans, environment);
-        return beans.getBean(LoadBalancers.class).add(new AdaptiveLoadBalancer(service, settings));
+        return beans.getBean(LoadBalancers.class).create(service, ClientSettings.read(service, beans, environment));
     }
 
     /** For the context of the application, and for that of each load balancer. */

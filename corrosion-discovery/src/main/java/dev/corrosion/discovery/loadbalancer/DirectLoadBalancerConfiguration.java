@@ -1,10 +1,12 @@
 package dev.corrosion.discovery.loadbalancer;
 
 import dev.corrosion.discovery.CorrosionDiscovery;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplierBuilder;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
@@ -15,6 +17,7 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
+import reactor.core.publisher.Flux;
 
 /**
  * Configuration for the context of each load-balanced client, which takes instances directly from the catalogue,
@@ -43,7 +46,7 @@ public class DirectLoadBalancerConfiguration {
         Environment environment = context.getEnvironment();
         String serviceId = String.valueOf(LoadBalancerClientFactory.getName(environment));
         ServiceInstanceListSupplierBuilder builder =
-                ServiceInstanceListSupplier.builder().withBase(new SnapshotInstanceListSupplier(discovery, serviceId));
+                ServiceInstanceListSupplier.builder().withBase(new Snapshots(discovery, serviceId));
         UnaryOperator<ServiceInstanceListSupplierBuilder> configuration = configuration(environment);
         return (configuration == null ? builder : configuration.apply(builder)).build(context);
     }
@@ -56,6 +59,20 @@ public class DirectLoadBalancerConfiguration {
         String client = String.valueOf(LoadBalancerClientFactory.getName(environment));
         return environment.getProperty(
                 CLIENT_PROPERTY.replace("%s", client), environment.getProperty(DEFAULT_PROPERTY, "default"));
+    }
+
+    /** Supplies the instances that are in the catalogue at the time of each call. */
+    private record Snapshots(CorrosionDiscovery discovery, String service) implements ServiceInstanceListSupplier {
+
+        @Override
+        public String getServiceId() {
+            return service;
+        }
+
+        @Override
+        public Flux<List<ServiceInstance>> get() {
+            return discovery.whenLoaded().thenMany(Flux.defer(() -> Flux.just(discovery.instances(service))));
+        }
     }
 
     static final class OnSupportedConfiguration implements Condition {

@@ -2,11 +2,10 @@ package dev.corrosion.discovery.loadbalancer;
 
 import feign.Capability;
 import feign.Client;
+import feign.Request.HttpMethod;
 import feign.Retryer;
-import java.io.IOException;
-import org.springframework.http.HttpMethod;
 
-/** Follows and retries the calls of one Feign client, whose bodies are buffered. Feign calls it by reflection. */
+/** Moves the safe calls of one Feign client, which cannot show that a request was not sent. Feign calls it by reflection. */
 public final class FeignAttempts implements Capability {
 
     private volatile boolean hasRetryer;
@@ -20,23 +19,9 @@ public final class FeignAttempts implements Capability {
     @Override
     public Client enrich(Client client) {
         return (request, options) -> {
-            Attempts attempts = new Attempts();
-            if (hasRetryer) {
-                attempts.retriedByApplication();
-            }
-            while (true) {
-                Attempts.OF_NEXT_REQUEST.set(attempts);
-                try {
-                    return client.execute(request, options);
-                } catch (IOException e) {
-                    if (!attempts.retry(HttpMethod.valueOf(request.httpMethod().name()), true, e)) {
-                        throw e;
-                    }
-                } finally {
-                    Attempts.OF_NEXT_REQUEST.remove();
-                    attempts.cancel();
-                }
-            }
+            boolean reads = request.httpMethod() == HttpMethod.GET || request.httpMethod() == HttpMethod.HEAD;
+            boolean safe = reads && request.length() == 0 && !hasRetryer;
+            return new Attempts(false).runBlocking(safe, second -> client.execute(request, options));
         };
     }
 }

@@ -15,24 +15,21 @@ import org.springframework.cloud.gateway.route.Route;
 import org.springframework.cloud.gateway.support.ServerWebExchangeUtils;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.core.io.buffer.DataBuffer;
-import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatusCode;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpRequestDecorator;
 import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
 
-/** Follows and retries the calls of Spring Cloud Gateway for WebFlux. */
+/** Follows and moves the calls of Spring Cloud Gateway for WebFlux. */
 final class GatewayAttempts extends ReactiveLoadBalancerClientFilter {
 
     private static final String LB = "lb";
 
-    private GatewayAttempts(BeanFactory beans) {
+    GatewayAttempts(BeanFactory beans) {
         super(beans.getBean(LoadBalancerClientFactory.class), beans.getBean(GatewayLoadBalancerProperties.class));
-    }
-
-    static Object create(BeanFactory beans) {
-        return new GatewayAttempts(beans);
     }
 
     @Override
@@ -42,40 +39,43 @@ final class GatewayAttempts extends ReactiveLoadBalancerClientFilter {
                 || !(LB.equals(target.getScheme()) || LB.equals(exchange.getAttribute(GATEWAY_SCHEME_PREFIX_ATTR)))) {
             return chain.filter(exchange);
         }
-        Attempts attempts = new Attempts();
+        Attempts attempts = new Attempts(true);
         exchange.getAttributes().put(Attempts.ATTRIBUTE, attempts);
-        AtomicBoolean bodyRead = new AtomicBoolean();
         ServerHttpRequest request = exchange.getRequest();
-        ServerWebExchange followed =
-                exchange.mutate().request(notingReads(request, bodyRead)).build();
-        return attempts.run(() -> super.filter(followed, chain), failure -> {
-            if (hasRetryFilter(exchange)) {
-                attempts.retriedByApplication();
-            }
-            boolean repeatable = !bodyRead.get()
-                    && exchange.getAttribute(CLIENT_RESPONSE_ATTR) == null
-                    && !exchange.getResponse().isCommitted();
-            if (!attempts.retry(request.getMethod(), repeatable, failure)) {
-                return false;
-            }
-            ServerWebExchangeUtils.reset(exchange);
-            exchange.getAttributes().put(GATEWAY_REQUEST_URL_ATTR, target);
-            return true;
-        });
-    }
-
-    /** Gateway subscribes to the body even if there is none. With HTTP/2, no header has to announce it. */
-    private static ServerHttpRequest notingReads(ServerHttpRequest request, AtomicBoolean bodyRead) {
-        HttpHeaders headers = request.getHeaders();
-        boolean announced = headers.getContentLength() > 0 || headers.containsHeader(HttpHeaders.TRANSFER_ENCODING);
-        return new ServerHttpRequestDecorator(request) {
+        if ("websocket".equalsIgnoreCase(request.getHeaders().getUpgrade())) { // see WebSocketAttempts
+            return super.filter(exchange, chain).contextWrite(Context.of(Attempts.class, attempts));
+        }
+        // Gateway subscribes to the body once it is connected, even if there is none.
+        AtomicBoolean written = new AtomicBoolean();
+        AtomicBoolean safe = new AtomicBoolean(Attempts.isSafe(request.getMethod(), request.getHeaders()));
+        ServerHttpRequest watched = new ServerHttpRequestDecorator(request) {
             @Override
             public Flux<DataBuffer> getBody() {
                 return super.getBody()
-                        .doOnSubscribe(subscription -> bodyRead.compareAndSet(false, announced))
-                        .doOnNext(buffer -> bodyRead.set(true));
+                        .doOnSubscribe(subscription -> written.set(true))
+                        .doOnNext(buffer -> safe.set(false)); // with HTTP/2, no header has to announce a body
             }
         };
+        ServerWebExchange followed = exchange.mutate().request(watched).build();
+        Runnable restoreRequest = Attempts.restorer(request.getHeaders());
+        Runnable restoreResponse = Attempts.restorer(exchange.getResponse().getHeaders());
+        Mono<HttpStatusCode> status = Mono.fromSupplier(exchange.getResponse()::getStatusCode);
+        GatewayFilterChain reporting =
+                sent -> attempts.follow(chain.filter(sent).then(status), HttpStatusCode::value)
+                        .then();
+        return Attempts.run(() -> super.filter(followed, reporting), failure -> {
+            attempts.retriedByApplication = hasRetryFilter(exchange);
+            if (exchange.getAttribute(CLIENT_RESPONSE_ATTR) != null
+                    || exchange.getResponse().isCommitted()
+                    || !attempts.move(failure, safe.get(), !written.get())) {
+                return false;
+            }
+            ServerWebExchangeUtils.reset(exchange);
+            restoreRequest.run();
+            restoreResponse.run();
+            exchange.getAttributes().put(GATEWAY_REQUEST_URL_ATTR, target);
+            return true;
+        });
     }
 
     /** The filters of a route are anonymous classes, but describe themselves by name. */

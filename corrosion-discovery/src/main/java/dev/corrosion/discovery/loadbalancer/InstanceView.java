@@ -28,14 +28,16 @@ public record InstanceView(
     }
 
     static InstanceView of(InstanceState known, Chooser chooser, long now) {
-        long percent = Math.round(100 * chooser.share(known, now));
+        long percent = Math.round(100 * known.share(now));
         String part = "It gets " + percent + " % of its share, because it is ";
         if (known.weight == 0) {
             return of(known, "unused", "It gets no calls, because its weight is 0");
-        } else if (!known.local && chooser.shareOfOtherZones == 0) {
+        } else if (!known.local && chooser.rotation.shareOfOtherZones == 0) {
             return of(known, "unused", "It gets no calls, because the caller's zone has enough instances");
-        } else if (!known.inUse() && now >= known.nextProbe) {
-            return of(known, "probing", "It gets a single call at its next turn, because " + known.cause);
+        } else if (!known.inUse() && known.rate > 0) {
+            return of(known, "probing", "It gets a call at its next turn, although " + known.cause);
+        } else if (!known.inUse() && known.refuses) {
+            return of(known, "ejected", "It gets no calls, because it refuses connections");
         } else if (!known.inUse()) {
             long seconds = Duration.ofNanos(known.nextProbe - now).toSeconds() + 1;
             String state = known.phase == InstanceState.Phase.EJECTED ? "ejected" : "slow";
@@ -53,7 +55,7 @@ public record InstanceView(
 
     private static InstanceView of(InstanceState known, String state, String reason) {
         ServiceInstance instance = known.instance;
-        String rule = Chooser.metadata(instance, Shares.METADATA);
+        String rule = InstanceState.metadata(instance, Shares.METADATA);
         String both = reason + (rule.isEmpty() ? "." : ". " + rule + ".");
         return new InstanceView(instance.getInstanceId(), address(instance), state, both, known.inFlight, known.calls);
     }

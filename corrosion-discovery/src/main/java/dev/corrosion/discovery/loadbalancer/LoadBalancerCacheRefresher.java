@@ -1,5 +1,7 @@
 package dev.corrosion.discovery.loadbalancer;
 
+import static org.springframework.cloud.loadbalancer.core.CachingServiceInstanceListSupplier.SERVICE_INSTANCE_CACHE_NAME;
+
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.ServiceChangedEvent;
 import dev.corrosion.discovery.ServiceName;
@@ -8,9 +10,11 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,8 +22,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cache.Cache;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
-import org.springframework.cloud.loadbalancer.core.CachingServiceInstanceListSupplier;
 import org.springframework.context.SmartLifecycle;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -49,20 +53,12 @@ public final class LoadBalancerCacheRefresher implements SmartLifecycle {
     private final Supplier<? extends Collection<String>> clients;
     private final Scheduler scheduler;
 
-    /**
-     * Services with a scheduled second refresh, and whether they have changed since it was scheduled. Bounded by the
-     * number of services.
-     */
-    private final Map<String, Boolean> changed = new ConcurrentHashMap<>();
+    /** The timers of the second refreshes, by service. */
+    private final Map<String, Disposable> timers = new ConcurrentHashMap<>();
 
     private CorrosionDiscovery.@Nullable Listening listener;
 
-    /**
-     * Creates the bean, which follows changes while it is running.
-     *
-     * @param caches provides the cache manager, if caching is enabled; called at each change
-     * @param isOnlyProvider returns whether no other discovery client has instances of a service
-     */
+    /** Creates the bean for clients that use the registered spellings of service names. */
     public LoadBalancerCacheRefresher(
             CorrosionDiscovery discovery,
             ObjectProvider<LoadBalancerCacheManager> caches,
@@ -71,7 +67,7 @@ public final class LoadBalancerCacheRefresher implements SmartLifecycle {
     }
 
     /**
-     * Creates the bean for clients that may use different spellings of service names.
+     * Creates the bean, which follows changes while it is running.
      *
      * @param caches provides the cache manager, if caching is enabled; called at each change
      * @param isOnlyProvider returns whether no other discovery client has instances of a service
@@ -101,7 +97,7 @@ public final class LoadBalancerCacheRefresher implements SmartLifecycle {
     @Override
     public synchronized void start() {
         if (listener == null) {
-            listener = discovery.addImmediateListener(this::refresh);
+            listener = discovery.addImmediateListener(this::onChange);
         }
     }
 
@@ -124,68 +120,44 @@ public final class LoadBalancerCacheRefresher implements SmartLifecycle {
         return Integer.MIN_VALUE;
     }
 
-    private void refresh(ServiceChangedEvent event) {
-        Cache cache = cache();
-        if (cache != null) {
-            refresh(cache, event.serviceId());
-            if (changed.put(event.serviceId(), true) == null) {
-                scheduleSecondRefresh(event.serviceId());
-            }
-        }
+    private void onChange(ServiceChangedEvent event) {
+        String service = event.serviceId();
+        refresh(service);
+        Disposable timer = Mono.delay(SECOND_REFRESH_DELAY, scheduler).subscribe(tick -> refreshAgain(service));
+        Optional.ofNullable(timers.put(service, timer)).ifPresent(Disposable::dispose);
     }
 
-    private void scheduleSecondRefresh(String serviceId) {
-        Mono.delay(SECOND_REFRESH_DELAY, scheduler).subscribe(tick -> refreshAgain(serviceId));
-    }
-
-    /**
-     * Refreshes a service a second time, and schedules another refresh if it has changed meanwhile. Does nothing after
-     * a stop, since the context and its cache may be closed.
-     */
-    private synchronized void refreshAgain(String serviceId) {
-        if (listener == null) {
-            changed.remove(serviceId);
-            return;
-        }
+    /** Does nothing after a stop, since the context and its cache may be closed. */
+    private synchronized void refreshAgain(String service) {
+        timers.remove(service);
         try {
-            Cache cache = cache();
-            if (cache != null) {
-                refresh(cache, serviceId);
+            if (listener != null) {
+                refresh(service);
             }
         } catch (RuntimeException e) {
             log.warn(
-                    "Failed to refresh the load balancer's cache for service {}; it may return removed instances until"
-                            + " the entry expires",
-                    serviceId,
+                    "Failed to refresh the load balancer's cache, whose entry for {} stays until it expires",
+                    service,
                     e);
         }
-        if (changed.replace(serviceId, true, false) || !changed.remove(serviceId, false)) {
-            scheduleSecondRefresh(serviceId);
-        }
     }
 
-    private @Nullable Cache cache() {
+    private void refresh(String service) {
         LoadBalancerCacheManager manager = caches.getIfAvailable();
-        return manager == null
-                ? null
-                : manager.getCache(CachingServiceInstanceListSupplier.SERVICE_INSTANCE_CACHE_NAME);
-    }
-
-    private void refresh(Cache cache, String serviceId) {
-        refreshSpelling(cache, serviceId);
-        for (String client : clients.get()) {
-            if (!client.equals(serviceId) && ServiceName.same(client, serviceId)) {
-                refreshSpelling(cache, client);
-            }
+        Cache cache = manager == null ? null : manager.getCache(SERVICE_INSTANCE_CACHE_NAME);
+        if (cache != null) {
+            Stream.concat(Stream.of(service), clients.get().stream().filter(name -> ServiceName.same(name, service)))
+                    .distinct()
+                    .forEach(spelling -> refresh(cache, spelling));
         }
     }
 
-    private void refreshSpelling(Cache cache, String serviceId) {
-        List<ServiceInstance> instances = discovery.instances(serviceId);
-        if (instances.isEmpty() || !isOnlyProvider.test(serviceId)) {
-            cache.evict(serviceId);
+    private void refresh(Cache cache, String spelling) {
+        List<ServiceInstance> instances = discovery.instances(spelling);
+        if (instances.isEmpty() || !isOnlyProvider.test(spelling)) {
+            cache.evict(spelling);
         } else {
-            cache.put(serviceId, instances);
+            cache.put(spelling, instances);
         }
     }
 }

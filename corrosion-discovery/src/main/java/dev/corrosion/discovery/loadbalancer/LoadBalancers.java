@@ -2,6 +2,7 @@ package dev.corrosion.discovery.loadbalancer;
 
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.ExplainedInstance;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,15 +16,29 @@ import java.util.stream.Collectors;
 /** The load balancers of an application: one for each name that it has called. Thread-safe. */
 public final class LoadBalancers {
 
+    /**
+     * A call moves only if its first attempt has failed within this time. A client starts its timeouts anew for each
+     * attempt and does not tell them, so a later move could double the wait of the application.
+     */
+    private static final Duration MOVE_WITHIN = Duration.ofMillis(100);
+
     private final CorrosionDiscovery discovery;
+    private final Duration moveWithin;
     private final Map<String, AdaptiveLoadBalancer> byService = new ConcurrentSkipListMap<>();
     private final List<Consumer<AdaptiveLoadBalancer>> listeners = new ArrayList<>();
 
     public LoadBalancers(CorrosionDiscovery discovery) {
-        this.discovery = discovery;
+        this(discovery, MOVE_WITHIN);
     }
 
-    synchronized AdaptiveLoadBalancer add(AdaptiveLoadBalancer balancer) {
+    LoadBalancers(CorrosionDiscovery discovery, Duration moveWithin) {
+        this.discovery = discovery;
+        this.moveWithin = moveWithin;
+    }
+
+    synchronized AdaptiveLoadBalancer create(String service, ClientSettings settings) {
+        AdaptiveLoadBalancer balancer = new AdaptiveLoadBalancer(
+                service, settings, () -> discovery.isLoaded() ? discovery.instances(service) : List.of(), moveWithin);
         byService.put(balancer.service, balancer);
         listeners.forEach(listener -> listener.accept(balancer));
         return balancer;

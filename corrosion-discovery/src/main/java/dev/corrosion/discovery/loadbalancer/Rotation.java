@@ -1,77 +1,105 @@
 package dev.corrosion.discovery.loadbalancer;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.PriorityQueue;
-import org.jspecify.annotations.Nullable;
+import java.util.function.ToDoubleFunction;
 
 /**
- * Weighted round robin by stride scheduling. Each instance is due one stride, the inverse of its rate, after its last
- * turn, on a virtual clock. Instances with equal rates take turns in a fixed order. Not thread-safe.
+ * Weighted round robin over one list of instances, by their weights, zones and shares. A call costs the chosen instance one
+ * credit, which all instances of the list earn by their rates. So calls with another list, as those of a sticky session,
+ * change no turn in this one. Not thread-safe.
  */
 final class Rotation {
 
-    /** The place of an instance. It is kept while the instance is not in the rotation. */
-    static final class Turn {
-        private double last;
-        private double stride;
-        private boolean delayed;
-        private double due;
+    /** A zone keeps its calls while it has two thirds of the capacity of an average zone. */
+    private static final double ZONE_HEADROOM = 1.5;
 
-        private void schedule(double rate, double clock) {
-            stride = 1 / rate;
-            due = Math.min(last, clock + stride) + stride; // a delay may stem from other rates
-        }
-    }
+    /** Factor for the weights outside of the preferred zone; 0 while that needs no help. */
+    double shareOfOtherZones;
+
+    /** Number of further instances that may be taken out: half of those that accept connections. */
+    long spare;
 
     private final PriorityQueue<InstanceState> queue =
-            new PriorityQueue<>((one, other) -> Double.compare(one.turn.due, other.turn.due));
-    private double clock;
+            new PriorityQueue<>((one, other) -> Double.compare(one.due(), other.due()));
 
-    /** Gives a new instance its place, so that it is due after this fraction of a round. */
-    void place(InstanceState state, double fraction) {
-        state.turn.last = clock - (1 - fraction) / Math.max(state.weight, 1);
-    }
+    /** Credits that have been spent since {@link #fill}, and that the instances have yet to receive. */
+    private double spent;
 
-    void clear() {
+    void fill(List<InstanceState> listed, long now) {
+        for (InstanceState state : queue) {
+            state.credit += state.rate * spent;
+            state.rate = 0;
+        }
         queue.clear();
+        spent = 0;
+        List<InstanceState> all = listed.stream().filter(one -> one.weight > 0).toList();
+        long accepting = all.stream().filter(state -> !state.refuses).count();
+        spare = accepting / 2;
+        List<InstanceState> candidates = new ArrayList<>();
+        for (InstanceState state : all) {
+            boolean needed = accepting == 0 || (!state.refuses && (state.inUse() || --spare < 0));
+            if (needed || (!state.inUse() && now >= state.nextProbe)) {
+                candidates.add(state);
+            }
+        }
+        shareOfOtherZones = shareOfOtherZones(all, candidates, now);
+        ToDoubleFunction<InstanceState> weight = state -> state.weight * (state.local ? 1 : shareOfOtherZones);
+        Latency.compare(all, weight);
+        // The weight of a canary shrinks with that of the other instances, so that its part of the calls stays.
+        double whole = sum(all, state -> state.hasShareOfRule ? 0 : state.weight);
+        double left = sum(all, state -> state.hasShareOfRule || !state.inUse() ? 0 : state.weight * state.share(now));
+        ToDoubleFunction<InstanceState> rate = state ->
+                weight.applyAsDouble(state) * state.share(now) * (state.hasShareOfRule && left > 0 ? left / whole : 1);
+        double total = sum(candidates, rate);
+        candidates.forEach(state -> state.rate = rate.applyAsDouble(state) / total);
+        candidates.stream().filter(state -> state.rate > 0).forEach(queue::add);
     }
 
-    void add(InstanceState state, double rate) {
-        state.turn.schedule(rate, clock);
-        queue.add(state);
+    /** Returns the factor for the weights in other zones at which these get the calls that the own zone cannot take. */
+    private static double shareOfOtherZones(List<InstanceState> all, List<InstanceState> candidates, long now) {
+        double local = sum(candidates, state -> state.local ? state.weight * state.share(now) : 0);
+        double remote = sum(candidates, state -> state.local ? 0 : state.weight * state.share(now));
+        double capacity = sum(candidates, state -> state.local ? state.capacity(now) : 0);
+        long zones = all.stream().map(state -> state.zone).distinct().count();
+        double kept = Math.min(1, ZONE_HEADROOM * capacity * (double) zones / sum(all, state -> state.weight));
+        return kept == 0 || remote == 0 ? 1 : local * (1 - kept) / (kept * remote);
     }
 
-    /** Removes the instance that is due. The caller puts it back. */
+    private static double sum(List<InstanceState> states, ToDoubleFunction<InstanceState> value) {
+        return states.stream().mapToDouble(value).sum();
+    }
+
     InstanceState next() {
-        return queue.remove();
+        return queue.element();
     }
 
-    @Nullable InstanceState peek() {
-        return queue.peek();
+    /** Gives the call to the next instance. */
+    void take() {
+        next().delayed = false;
+        charge(queue.remove(), 1);
     }
 
     /**
-     * Puts an instance back for a later place in this round, unless it has been delayed already.
+     * Moves the next instance to a later place in this round, unless it has been delayed already.
      *
-     * @param after the instance that it has to follow, if that is due in this round
      * @param fraction random, at least 0 and less than 1
      */
-    boolean delay(InstanceState state, InstanceState after, double fraction) {
-        Turn turn = state.turn;
-        if (turn.delayed) {
+    boolean delay(double fraction) {
+        if (next().delayed || queue.size() == 1) {
             return false;
         }
-        double least = Math.min(after.turn.due - turn.due, turn.stride);
-        turn.delayed = true;
-        turn.last += least + (1 - fraction) * (turn.stride - least);
-        turn.due = turn.last + turn.stride;
-        return queue.add(state);
+        InstanceState state = queue.remove();
+        double least = next().isSuspect() ? 0 : Math.min(1, (next().due() - state.due()) * state.rate);
+        state.delayed = true;
+        charge(state, least + (1 - fraction) * (1 - least));
+        return true;
     }
 
-    /** Puts an instance back for the next round. One that has missed turns does not catch up on them. */
-    void take(InstanceState state, double rate) {
-        clock = Math.max(clock, state.turn.due);
-        state.turn.last = clock;
-        state.turn.delayed = false;
-        add(state, rate);
+    private void charge(InstanceState state, double credits) {
+        state.credit -= credits;
+        spent += credits;
+        queue.add(state);
     }
 }

@@ -2,7 +2,6 @@ package dev.corrosion.discovery.loadbalancer;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerClientRequestTransformer;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerRetryPolicy;
@@ -12,10 +11,12 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.web.reactive.function.BodyInserters;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
+import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
+import org.springframework.web.reactive.function.client.WebClientRequestException;
 import reactor.core.publisher.Mono;
 
-/** Follows and retries the calls of {@code WebClient}. */
+/** Follows and moves the calls of {@code WebClient}. */
 final class WebClientAttempts {
 
     private WebClientAttempts() {}
@@ -25,7 +26,7 @@ final class WebClientAttempts {
                 beans.getBean(LoadBalancerClientFactory.class), transformers(beans)) {
             @Override
             public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-                return Mono.defer(() -> call(request, followed -> super.filter(followed, next)));
+                return Mono.defer(() -> call(request, next, super::filter));
             }
         };
     }
@@ -38,7 +39,7 @@ final class WebClientAttempts {
                 transformers(beans)) {
             @Override
             public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-                return Mono.defer(() -> call(request, followed -> super.filter(followed, next)));
+                return Mono.defer(() -> call(request, next, super::filter));
             }
         };
     }
@@ -49,17 +50,30 @@ final class WebClientAttempts {
     }
 
     private static Mono<ClientResponse> call(
-            ClientRequest request, Function<ClientRequest, Mono<ClientResponse>> balanced) {
-        Attempts attempts = new Attempts();
-        AtomicBoolean bodyRead = new AtomicBoolean();
-        ClientRequest.Builder builder = ClientRequest.from(request).attribute(Attempts.ATTRIBUTE, attempts);
-        if (!request.body().equals(BodyInserters.empty())) {
+            ClientRequest request, ExchangeFunction next, ExchangeFilterFunction balancer) {
+        Attempts attempts = new Attempts(true);
+        AtomicBoolean written = new AtomicBoolean();
+        ClientRequest.Builder builder = ClientRequest.from(request)
+                .attribute(Attempts.ATTRIBUTE, attempts)
+                .httpRequest(connected -> written.set(true));
+        boolean empty = request.body().equals(BodyInserters.empty());
+        if (!empty) { // a later filter may read the body by itself, and the body may be a stream
             builder.body((message, context) -> {
-                bodyRead.set(true); // it may be a stream
+                written.set(true);
                 return request.body().insert(message, context);
             });
         }
         ClientRequest followed = builder.build();
-        return attempts.run(() -> balanced.apply(followed), e -> attempts.retry(request.method(), !bodyRead.get(), e));
+        ExchangeFunction reporting =
+                sent -> attempts.follow(Mono.defer(() -> next.exchange(sent)), response -> response.statusCode()
+                        .value());
+        return Attempts.run(
+                () -> balancer.filter(followed, reporting),
+                failure -> failure instanceof WebClientRequestException failed
+                        && attempts.isTarget(failed.getUri()) // and not a call that a later filter has made
+                        && attempts.move(
+                                failed,
+                                empty && Attempts.isSafe(failed.getMethod(), request.headers()),
+                                !written.get()));
     }
 }

@@ -25,6 +25,9 @@ final class Backend implements AutoCloseable {
     final List<String> requests = new CopyOnWriteArrayList<>();
     volatile Fault fault = Fault.NONE;
 
+    /** If it is not empty, all answers redirect to it. */
+    volatile String location = "";
+
     private final DisposableServer server = HttpServer.create()
             .host("127.0.0.1")
             .port(0)
@@ -36,6 +39,11 @@ final class Backend implements AutoCloseable {
                         requests.add(request.method() + " " + request.uri() + " " + body);
                         // Without reuse, no client repeats a request by itself for a stale connection.
                         response.keepAlive(false);
+                        if (!location.isEmpty()) {
+                            return response.status(303)
+                                    .header("Location", location)
+                                    .send();
+                        }
                         return switch (fault) {
                             case NONE ->
                                 response.sendString(Mono.just("got " + body)).then();

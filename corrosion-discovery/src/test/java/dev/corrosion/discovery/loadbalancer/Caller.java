@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.loadbalancer;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.FakeCluster;
 import dev.corrosion.discovery.ServiceRows;
 import java.sql.SQLException;
@@ -14,6 +15,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Primary;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.http.client.ReactorResourceFactory;
 
@@ -59,6 +61,15 @@ final class Caller implements AutoCloseable {
     public void close() throws SQLException {
         context.close();
         cluster.close();
+    }
+
+    /** Moves a call however long its first attempt took, so that the speed of the machine decides nothing. */
+    static class WithoutTimeLimit {
+        @Bean
+        @Primary
+        LoadBalancers loadBalancersWithoutTimeLimit(CorrosionDiscovery discovery) {
+            return new LoadBalancers(discovery, Duration.ofHours(1));
+        }
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -213,6 +213,161 @@ class ChooserTests {
         assertThat(traffic.ejections).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 500", "3, 500", "5, 500", "2, 5000", "3, 5000", "2, 30"})
+    void instanceThatAnswersAtOnceGetsNoMoreThanItsTurn(int instances, int millis) {
+        for (double perSecond : List.of(2.0, 100.0)) {
+            Traffic traffic = new Traffic(1, instances, 1);
+            traffic.timeout = 60 * Traffic.SECOND;
+            traffic.requests = number -> Request.of(millis);
+            traffic.servers.get(0).mood = Mood.FAST_AND_WRONG;
+
+            assertThat(share(traffic.run(perSecond, 100), 0)).isCloseTo(1.0 / instances, within(0.01));
+            assertThat(traffic.ejections).isEmpty();
+        }
+    }
+
+    /** The database of the service slows down, and some instances answer from a fallback. */
+    @ParameterizedTest
+    @CsvSource({"2, 1, 1.5", "3, 1, 1.05", "4, 2, 1.5", "5, 2, 1.05", "5, 3, 1.5", "3, 2, 1.5", "6, 4, 1.5"})
+    void latencyAloneGivesNoInstanceMoreThanOneAndAHalfShares(int instances, int fast, double shares) {
+        for (int slowdown : List.of(3, 10, 50)) {
+            Traffic traffic = warm(instances);
+            IntStream.range(fast, instances).forEach(i -> traffic.servers.get(i).mood = Mood.slow(slowdown));
+
+            assertThat(share(traffic.run(100, 30), 0)).as("%d times", slowdown).isLessThan(shares / instances + 0.002);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void instanceThatBeginsToAnswerAtOnceGetsNoMoreThanItsTurn(int instances) {
+        Traffic traffic = new Traffic(1, instances, 1);
+        traffic.timeout = 60 * Traffic.SECOND;
+        traffic.requests = number -> Request.of(traffic.random.nextInt(10) == 0 ? 3000 : 200);
+        traffic.run(20, 20);
+
+        traffic.servers.get(0).mood = Mood.FAST_AND_WRONG;
+
+        assertThat(share(traffic.run(20, 200), 0)).isCloseTo(1.0 / instances, within(0.02));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 100})
+    void oneOfTwoThatSuddenlySlowsDownKeepsAQuarterOfTheCalls(int perSecond) {
+        Traffic traffic = warm(2);
+        traffic.timeout = 5 * Traffic.SECOND;
+        traffic.servers.get(0).mood = Mood.slow(100);
+        traffic.run(perSecond, 10);
+        assertThat(share(traffic.run(perSecond, 60), 0)).isCloseTo(0.25, within(0.01));
+
+        traffic.servers.get(0).mood = Mood.WELL;
+        traffic.run(perSecond, 14);
+
+        assertThat(share(traffic.run(perSecond, 10), 0)).isCloseTo(0.5, within(0.02));
+    }
+
+    @Test
+    void slowerInstanceGetsFewerCalls() {
+        Traffic traffic = new Traffic(1, 3, 1);
+        traffic.requests = number -> Request.of(traffic.random.nextInt(80, 120));
+        traffic.run(100, 5);
+
+        traffic.servers.get(0).mood = Mood.slow(3);
+        traffic.run(100, 5);
+
+        assertThat(share(traffic.run(100, 10), 0)).isLessThan(0.08);
+        assertThat(traffic.state(0)).isEqualTo("slow");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void oneRefusedConnectionTakesInstanceOutUntilItsPortIsOpen(int dead) {
+        Traffic traffic = warm(5);
+        IntStream.range(0, dead).forEach(i -> traffic.servers.get(i).mood = Mood.REFUSES);
+        assertThat(failed(traffic.run(100, 25))).isEqualTo(dead);
+        assertThat(traffic.ejections).hasSize(dead);
+
+        traffic.servers.get(0).mood = Mood.WELL;
+        traffic.run(100, 7);
+
+        assertThat(traffic.state(0)).isEqualTo("active");
+    }
+
+    @Test
+    void allGetCallsWhileAllRefuseAndSoonAfterwards() {
+        Traffic traffic = warm(3);
+        traffic.servers.forEach(server -> server.mood = Mood.REFUSES);
+        assertThat(share(traffic.run(100, 20), 0)).isCloseTo(1 / 3.0, within(0.01));
+
+        traffic.servers.forEach(server -> server.mood = Mood.WELL);
+        traffic.run(100, 7);
+
+        assertThat(share(traffic.run(100, 1), 0)).isCloseTo(1 / 3.0, within(0.011));
+    }
+
+    @Test
+    void refusalByAnotherHostEjectsNoInstance() {
+        Traffic traffic = warm(4);
+        traffic.servers.forEach(server -> server.mood = Mood.REDIRECTS_TO_DEAD_HOST);
+
+        assertThat(share(traffic.run(100, 20), 0)).isCloseTo(0.25, within(0.01));
+        assertThat(traffic.ejections).isEmpty();
+        assertThat(traffic.portChecks).isBetween(4, 4 * 20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {0.01, 0.1, 7})
+    void stickySessionsLeaveCanaryItsShareOfNewOnes(double secondsBetweenSessions) {
+        Traffic traffic = zones("a19 a19 a19 a3");
+        List<Result> first = new ArrayList<>();
+        for (int session = 0; session < 1000; session++) {
+            traffic.list(
+                    first.isEmpty()
+                            ? 3
+                            : first.get(traffic.random.nextInt(session)).instance());
+            traffic.run(5 / secondsBetweenSessions, secondsBetweenSessions);
+            traffic.list(0, 1, 2, 3);
+            first.addAll(traffic.run(100, 0.01));
+        }
+
+        assertThat(share(first, 3)).isCloseTo(0.05, within(0.002));
+    }
+
+    @Test
+    void instancesOfOneHintAreComparedOnlyWithEachOther() {
+        Traffic traffic = warm(6);
+        traffic.servers.get(0).mood = Mood.slow(30);
+        traffic.servers.get(1).mood = Mood.slow(30);
+        List<Result> slow = new ArrayList<>();
+        for (int i = 0; i < 500; i++) {
+            traffic.list(0, 1);
+            slow.addAll(traffic.run(100, 0.01));
+            traffic.list(2, 3, 4, 5);
+            traffic.run(100, 0.05);
+        }
+
+        assertThat(share(slow, 0)).isCloseTo(0.5, within(0.02));
+        assertThat(traffic.ejections).isEmpty();
+    }
+
+    @Test
+    void ejectionOutlastsListsWithoutTheInstanceButNotItsRegistration() {
+        Traffic traffic = warm(3);
+        traffic.servers.get(0).mood = Mood.REFUSES;
+        traffic.run(100, 1);
+        traffic.list(1);
+        traffic.run(100, 10);
+        traffic.list(0, 1, 2);
+        assertThat(traffic.state(0)).isEqualTo("ejected");
+
+        traffic.register(1, 2);
+        traffic.run(100, 1);
+        traffic.register(0, 1, 2);
+
+        assertThat(traffic.state(0)).isEqualTo("warming");
+    }
+
     @Test
     void newInstanceGetsItsShareGradually() {
         Traffic traffic = warm(4);
@@ -312,11 +467,12 @@ class ChooserTests {
 
         Set<ServiceInstance> chosen = new HashSet<>();
         for (int i = 0; i < 50; i++) {
-            chosen.add(chooser.chooseOther(all.subList(0, 1), 5050 * MILLISECOND));
+            chosen.add(chooser.chooseOther(all.get(0), 0));
         }
 
         assertThat(chosen).containsExactlyInAnyOrder(all.get(2), all.get(3));
-        assertThat(chooser.chooseOther(all, 5050 * MILLISECOND)).isNull();
+        chooser.update(all, all.subList(0, 1), 5050 * MILLISECOND);
+        assertThat(chooser.chooseOther(all.get(0), 0)).isNull();
     }
 
     @Test
@@ -324,7 +480,7 @@ class ChooserTests {
     void choosingAmongThousandInstancesTakesLessThanTwoMicroseconds() {
         List<ServiceInstance> instances = new ArrayList<>();
         new Traffic(1, 1000, 0).servers.forEach(server -> instances.add(server.instance));
-        Chooser chooser = new Chooser(null, new SplittableRandom(1), state -> {});
+        Chooser chooser = new Chooser(null, new SplittableRandom(1), state -> {}, state -> {});
         long origin = System.nanoTime();
         long calls = 2_000_000;
         long nanos = 0;
@@ -332,7 +488,7 @@ class ChooserTests {
             long start = System.nanoTime();
             for (int i = 0; i < calls; i++) {
                 long now = System.nanoTime() - origin;
-                chooser.update(instances, now);
+                chooser.update(instances, instances, now);
                 ServiceInstance chosen = Objects.requireNonNull(chooser.choose(now));
                 chooser.end(Objects.requireNonNull(chooser.start(chosen, now)), Chooser.Outcome.SUCCESS, now);
             }

@@ -1,13 +1,13 @@
 package dev.corrosion.discovery.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.discovery.loadbalancer.Backend.Fault;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,16 +32,21 @@ abstract class ClientContract {
 
     final Backend bad = new Backend();
     final Backend good = new Backend();
+    final Backend third = new Backend();
 
     /** A name that no test has used, so that the load balancer knows nothing of it. */
     final String service = "s" + services.incrementAndGet() + "x";
 
     Socket refusing;
 
-    abstract Caller caller() throws SQLException;
+    abstract Caller caller();
 
     /** Returns the body of a response with status 200. */
     abstract String exchange(HttpMethod method, String path, String body) throws Exception;
+
+    boolean showsThatNothingWasSent() {
+        return false;
+    }
 
     @BeforeEach
     void reservePort() throws IOException {
@@ -52,6 +57,7 @@ abstract class ClientContract {
     void closeInstances() throws IOException {
         bad.close();
         good.close();
+        third.close();
         refusing.close();
     }
 
@@ -70,20 +76,37 @@ abstract class ClientContract {
         }
     }
 
+    List<String> requests() {
+        return Stream.of(bad, good, third).flatMap(one -> one.requests.stream()).toList();
+    }
+
+    void registerThreeThatReset() {
+        Stream.of(bad, good, third).forEach(one -> one.fault = Fault.RESETS);
+        caller().register(service, bad.port(), good.port(), third.port());
+    }
+
+    void awaitEjection() {
+        await().until(() -> caller().view(service).get(0).state().equals("ejected"));
+    }
+
     @Test
-    void movesPostThatWasNeverSent() throws SQLException {
+    void oneRefusedPostTakesInstanceOutAndMovesOnlyOnProof() {
         caller().register(service, refusing.getLocalPort(), good.port());
 
-        assertThat(calls(HttpMethod.POST, 40)).containsOnly("got tea");
-        assertThat(good.requests).hasSize(40).doesNotHaveDuplicates();
-        assertThat(caller().view(service).get(0).state()).isIn("ejected", "probing");
+        List<String> results = calls(HttpMethod.POST, 12);
+
+        assertThat(results).filteredOn(FAILED::equals).hasSize(showsThatNothingWasSent() ? 0 : 1);
+        assertThat(results).filteredOn("got tea"::equals).hasSameSizeAs(good.requests);
+        assertThat(good.requests).doesNotHaveDuplicates();
+        awaitEjection();
+        assertThat(caller().view(service).get(0).calls()).isOne();
         assertThat(caller().view(service))
                 .extracting(InstanceView::callsInFlight)
                 .containsOnly(0);
     }
 
     @Test
-    void neverSendsPostTwice() throws SQLException {
+    void neverSendsPostTwice() {
         bad.fault = Fault.RESETS;
         caller().register(service, bad.port(), good.port());
 
@@ -120,16 +143,27 @@ abstract class ClientContract {
     }
 
     @Test
-    void movesGetThatGotNoAnswer() throws SQLException {
+    void movesGetThatGotNoAnswer() {
         bad.fault = Fault.RESETS;
-        caller().register(service, bad.port(), good.port());
+        caller().register(service, bad.port(), good.port(), third.port());
 
         assertThat(calls(HttpMethod.GET, 6)).containsOnly("got ");
         assertThat(bad.requests).isNotEmpty();
     }
 
     @Test
-    void ejectsInstanceThatAnswers503AndRepeatsNoCall() throws SQLException {
+    void doesNotSendGetAgainToTheLastInstance() {
+        bad.fault = Fault.RESETS;
+        caller().register(service, bad.port(), good.port());
+
+        List<String> results = calls(HttpMethod.GET, 6);
+
+        assertThat(results).contains(FAILED);
+        assertThat(good.requests).doesNotContainAnyElementsOf(bad.requests);
+    }
+
+    @Test
+    void ejectsInstanceThatAnswers503AndRepeatsNoCall() {
         bad.fault = Fault.STATUS_503;
         caller().register(service, bad.port(), good.port());
 
@@ -141,7 +175,7 @@ abstract class ClientContract {
     }
 
     @Test
-    void status404IsNoFailure() throws SQLException {
+    void status404IsNoFailure() {
         bad.fault = Fault.STATUS_404;
         caller().register(service, bad.port(), good.port());
 

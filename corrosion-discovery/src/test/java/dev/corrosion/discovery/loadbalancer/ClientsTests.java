@@ -12,6 +12,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.jspecify.annotations.NullUnmarked;
@@ -24,6 +25,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.cloud.openfeign.FeignClientBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.retry.RetryException;
 import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
@@ -34,16 +36,19 @@ import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.ReactorClientHttpRequestFactory;
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
+import org.springframework.http.client.reactive.ReactorClientHttpConnector;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
+import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
+import reactor.netty.http.client.HttpClient;
 
 /** The clients of an application without any setting, and without spring-retry. */
 @NullUnmarked
@@ -54,7 +59,10 @@ class ClientsTests {
     @BeforeAll
     static void start() throws SQLException {
         caller = new Caller(
-                WebApplicationType.NONE, false, Clients.class, FewerAutoConfigurations.CLIENT_PACKAGES + "=openfeign");
+                WebApplicationType.NONE,
+                false,
+                PatientClients.class,
+                FewerAutoConfigurations.CLIENT_PACKAGES + "=openfeign");
     }
 
     @AfterAll
@@ -109,16 +117,34 @@ class ClientsTests {
         }
 
         @Test
-        void retriesDryUpIfNoInstanceAnswers() {
+        void secondAttemptStartsFromOriginalHeaders() {
             bad.fault = Fault.RESETS;
-            good.fault = Fault.RESETS;
-            caller.register(service, bad.port(), good.port());
+            caller.register(service, bad.port(), good.port(), third.port());
+            List<List<String>> sent = new ArrayList<>();
+            RestClient signing = client.mutate()
+                    .requestInterceptor((request, body, execution) -> {
+                        request.getHeaders().add("Authorization", "token");
+                        sent.add(List.copyOf(request.getHeaders().get("Authorization")));
+                        return execution.execute(request, body);
+                    })
+                    .build();
+
+            for (int i = 0; i < 3; i++) {
+                signing.get().uri("http://" + service + "/").retrieve().toBodilessEntity();
+            }
+
+            assertThat(sent).hasSizeGreaterThan(3).containsOnly(List.of("token"));
+        }
+
+        @Test
+        void retriesDryUpIfNoInstanceAnswers() {
+            registerThreeThatReset();
             MeterRegistry meters = new SimpleMeterRegistry();
             caller.context.getBean(LoadBalancerMetrics.class).bindTo(meters);
 
             assertThat(calls(HttpMethod.GET, 80)).containsOnly(FAILED);
 
-            assertThat(bad.requests.size() + good.requests.size()).isEqualTo(80 + 50);
+            assertThat(requests().size()).isEqualTo(80 + 50);
             assertThat(List.of("sent", "over-budget"))
                     .map(outcome -> meters.get("corrosion.loadbalancer.retries")
                             .tags("service", service, "outcome", outcome)
@@ -129,16 +155,14 @@ class ClientsTests {
 
         @Test
         void attemptsOfApplicationAreNotMultiplied() {
-            bad.fault = Fault.RESETS;
-            good.fault = Fault.RESETS;
-            caller.register(service, bad.port(), good.port());
+            registerThreeThatReset();
             RetryTemplate threeAttempts = new RetryTemplate(
                     RetryPolicy.builder().maxRetries(2).delay(Duration.ZERO).build());
 
             assertThatThrownBy(() -> threeAttempts.execute(() -> exchange(HttpMethod.GET, "/", null)))
                     .isInstanceOf(RetryException.class);
 
-            assertThat(bad.requests.size() + good.requests.size()).isEqualTo(3);
+            assertThat(requests().size()).isEqualTo(3);
         }
 
         @Test
@@ -150,10 +174,11 @@ class ClientsTests {
             caller.context.getBean(LoadBalancerMetrics.class).bindTo(meters);
 
             calls(HttpMethod.GET, 40);
+            awaitEjection();
 
             List<InstanceView> view = caller.view(service);
             assertThat(view).extracting(InstanceView::id).containsExactly(service + 0, service + 1, service + 2);
-            assertThat(view.get(0).reason()).contains("calls in a row failed");
+            assertThat(view.get(0).reason()).contains("refuse");
             assertThat(view.get(1).calls()).isEqualTo(40);
             assertThat(view.get(2).state()).isEqualTo("excluded");
             assertThat(view.get(2).reason()).contains("OUT_OF_SERVICE");
@@ -198,6 +223,11 @@ class ClientsTests {
                 caller.context.getBean(WebClient.Builder.class).build();
 
         @Override
+        boolean showsThatNothingWasSent() {
+            return true;
+        }
+
+        @Override
         String exchange(HttpMethod method, String path, String body) {
             WebClient.RequestBodySpec request = client.method(method).uri("http://" + service + path);
             return (body == null ? request : request.bodyValue(body))
@@ -220,6 +250,29 @@ class ClientsTests {
             calls.dispose();
 
             await().until(() -> caller.view(service).get(0).callsInFlight() == 0);
+        }
+
+        /** The filter sends a request of its own making, so the load balancer does not learn that it was written. */
+        @Test
+        void refusalByAnotherHostMovesNoRequest() {
+            bad.location = "http://127.0.0.1:" + refusing.getLocalPort();
+            good.location = bad.location;
+            caller.register(service, bad.port(), good.port());
+
+            client.mutate()
+                    .clientConnector(
+                            new ReactorClientHttpConnector(HttpClient.create().followRedirect(true)))
+                    .filter((request, next) -> next.exchange(ClientRequest.create(request.method(), request.url())
+                            .build()))
+                    .build()
+                    .post()
+                    .uri("http://" + service + "/")
+                    .retrieve()
+                    .toBodilessEntity()
+                    .onErrorComplete()
+                    .block();
+
+            assertThat(requests()).hasSize(1);
         }
 
         /** This connector reads the body before it connects. */
@@ -278,9 +331,7 @@ class ClientsTests {
 
         @Test
         void attemptsOfRetryerAreNotMultiplied() {
-            bad.fault = Fault.RESETS;
-            good.fault = Fault.RESETS;
-            caller.register(service, bad.port(), good.port());
+            registerThreeThatReset();
             orders = builder()
                     .customize(feign -> feign.retryer(new Retryer.Default(0, 0, 3)))
                     .build();
@@ -293,6 +344,9 @@ class ClientsTests {
                     .isEqualTo(3);
         }
     }
+
+    @Import({Clients.class, Caller.WithoutTimeLimit.class})
+    static class PatientClients {}
 
     @Configuration(proxyBeanMethods = false)
     static class Clients {

@@ -24,6 +24,7 @@ import org.springframework.cloud.gateway.server.mvc.handler.GatewayRouterFunctio
 import org.springframework.cloud.gateway.server.mvc.handler.HandlerFunctions;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ReactorClientHttpRequestFactory;
 import org.springframework.web.client.ResourceAccessException;
@@ -84,16 +85,14 @@ class GatewaysTests {
 
         @Test
         void attemptsOfRetryFilterAreNotMultiplied() {
-            bad.fault = Fault.RESETS;
-            good.fault = Fault.RESETS;
-            caller().register(service, bad.port(), good.port());
+            registerThreeThatReset();
 
             client.get()
                     .uri(caller().url() + "/retried")
                     .header("service", service)
                     .exchange((request, response) -> response.getStatusCode());
 
-            assertThat(bad.requests.size() + good.requests.size()).isEqualTo(3);
+            assertThat(requests()).hasSize(3);
         }
 
         @Test
@@ -115,6 +114,11 @@ class GatewaysTests {
         @Override
         Caller caller() {
             return reactive;
+        }
+
+        @Override
+        boolean showsThatNothingWasSent() {
+            return true;
         }
 
         @Test
@@ -145,6 +149,7 @@ class GatewaysTests {
     }
 
     @Configuration(proxyBeanMethods = false)
+    @Import(Caller.WithoutTimeLimit.class)
     static class ReactiveRoutes {
 
         /** Tomcat is on the class path, too. */
@@ -169,6 +174,7 @@ class GatewaysTests {
     }
 
     @Configuration(proxyBeanMethods = false)
+    @Import(Caller.WithoutTimeLimit.class)
     static class ServletRoutes {
 
         @Bean

@@ -1,6 +1,8 @@
 package dev.corrosion.discovery.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.discovery.FewerAutoConfigurations;
 import dev.corrosion.discovery.ServiceRows;
@@ -9,6 +11,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
@@ -105,8 +108,8 @@ class OwnSettingsTests {
         try (Socket refusing = Backend.refusing()) {
             caller.register("orders", refusing.getLocalPort(), first.port());
 
-            assertThat(failedCalls(HttpMethod.GET, 40)).isPositive();
-            assertThat(caller.view("orders").get(0).reason()).contains("calls in a row failed");
+            assertThat(failedCalls(HttpMethod.GET, 40)).isOne();
+            await().until(() -> caller.view("orders").get(0).reason().contains("refuses connections"));
         }
     }
 
@@ -141,13 +144,13 @@ class OwnSettingsTests {
         start(true);
         try (Socket refusing = Backend.refusing()) {
             caller.register("orders", refusing.getLocalPort(), first.port(), second.port());
-            assertThat(failedCalls(HttpMethod.POST, 6)).isZero();
+            assertThat(failedCalls(HttpMethod.POST, 6)).isOne();
             first.fault = Fault.RESETS;
             second.fault = Fault.RESETS;
 
             assertThat(failedCalls(HttpMethod.GET, 1)).isOne();
 
-            assertThat(first.requests.size() + second.requests.size()).isEqualTo(6 + 2);
+            assertThat(first.requests.size() + second.requests.size()).isEqualTo(5 + 2);
         }
     }
 
@@ -181,8 +184,10 @@ class OwnSettingsTests {
             caller.register("orders", refusing.getLocalPort(), first.port());
             Orders orders = caller.context.getBean(Orders.class);
 
-            assertThat(IntStream.range(0, 4).mapToObj(i -> orders.add("tea"))).containsOnly("got tea");
-            assertThat(caller.view("orders").get(0).calls()).isPositive();
+            assertThat(IntStream.range(0, 6).mapToObj(i -> catchThrowable(() -> orders.add("tea"))))
+                    .filteredOn(Objects::nonNull)
+                    .hasSize(1);
+            assertThat(first.requests).hasSize(5);
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -34,6 +35,9 @@ final class Traffic {
         static final Mood WELL = slow(1);
         static final Mood FAILS_AT_ONCE = new Mood(0, Outcome.FAILURE);
         static final Mood REJECTS_AT_ONCE = new Mood(0, Outcome.REJECTED);
+        static final Mood REFUSES = new Mood(0, Outcome.REFUSED);
+        static final Mood REDIRECTS_TO_DEAD_HOST = new Mood(1, Outcome.REFUSED);
+        static final Mood FAST_AND_WRONG = slow(0);
         static final Mood HANGS = slow(1e6);
 
         static Mood slow(double factor) {
@@ -86,11 +90,17 @@ final class Traffic {
     /** Whether a caller that gives up tells the chooser that the call has failed, or only cancels it. */
     boolean cancels;
 
+    int portChecks;
     boolean roundRobin;
+
+    /** Shifts the turns of round robin. */
+    int start;
+
     boolean evenlySpaced;
 
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::time).thenComparingLong(Event::order));
+    private List<ServiceInstance> registered = List.of();
     private List<ServiceInstance> listed = List.of();
     private int[] positions = {};
     private long now;
@@ -106,20 +116,35 @@ final class Traffic {
     Server add(Map<String, String> metadata) {
         Server server = new Server(servers.size(), metadata);
         servers.add(server);
-        listed = servers.stream().map(one -> one.instance).toList();
+        registered = servers.stream().map(one -> one.instance).toList();
+        listed = registered;
         return server;
     }
 
+    /** Removes the other instances from the catalogue. */
+    void register(int... indexes) {
+        list(indexes);
+        registered = listed;
+    }
+
+    /** Sets the instances that the next calls may go to, as a cookie or a hint does. */
     void list(int... indexes) {
         listed = Arrays.stream(indexes).mapToObj(i -> servers.get(i).instance).toList();
     }
 
     void addCaller(@Nullable String zone) {
-        callers.add(new Chooser(zone, random.split(), state -> {
+        int caller = callers.size();
+        Consumer<InstanceState> onEjectedOrRestored = state -> {
             if (!state.inUse()) {
                 ejections.add(state.instance.getPort());
             }
+        };
+        Consumer<InstanceState> checkPort = state -> events.add(new Event(now + MILLISECOND, order++, () -> {
+            boolean refused = servers.get(state.instance.getPort()).mood.equals(Mood.REFUSES);
+            portChecks++;
+            callers.get(caller).portChecked(state, refused, now);
         }));
+        callers.add(new Chooser(zone, random.split(), onEjectedOrRestored, checkPort));
         positions = random.ints(callers.size(), 0, 1000).toArray();
     }
 
@@ -148,7 +173,7 @@ final class Traffic {
 
     String state(int instance) {
         Chooser caller = callers.get(0);
-        caller.update(listed, now);
+        caller.update(registered, listed, now);
         return InstanceView.of(caller.listed(now).get(instance), caller, now).state();
     }
 
@@ -163,9 +188,9 @@ final class Traffic {
 
     private void call(int caller, Request request) {
         Chooser chooser = callers.get(caller);
-        chooser.update(listed, now);
+        chooser.update(registered, listed, now);
         ServiceInstance chosen = roundRobin
-                ? listed.get(positions[caller]++ % listed.size())
+                ? listed.get((start + positions[caller]++) % listed.size())
                 : Objects.requireNonNull(chooser.choose(now));
         Chooser.Call call = Objects.requireNonNull(chooser.start(chosen, now));
         Server server = servers.get(chosen.getPort());

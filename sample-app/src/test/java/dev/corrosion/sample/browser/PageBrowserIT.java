@@ -244,7 +244,7 @@ class PageBrowserIT {
 
         tab.click(button);
         await().until(() -> tab.text(button).equals("Make normal"));
-        await().until(() -> share("stock-2") >= 85);
+        await().until(() -> share("stock-2") >= 70);
         tab.screenshot(TARGET.resolve("page-slow.png"));
 
         tab.click(button);

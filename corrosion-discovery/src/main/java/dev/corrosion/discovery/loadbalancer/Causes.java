@@ -1,0 +1,56 @@
+package dev.corrosion.discovery.loadbalancer;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.cloud.client.ServiceInstance;
+
+/**
+ * The causes of a failed attempt. They never show that a request was not sent, since clients follow redirects and
+ * reconnect by themselves. HTTP clients are optional, so some types are known by name.
+ */
+record Causes(Throwable thrown) {
+
+    private static final int MAX_CAUSES = 16;
+
+    private boolean include(Predicate<Throwable> kind) {
+        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(kind);
+    }
+
+    private static boolean hasName(Throwable cause, String suffix) {
+        return cause.getClass().getName().endsWith(suffix);
+    }
+
+    Chooser.Outcome outcome() {
+        if (Thread.currentThread().isInterrupted() || include(InterruptedException.class::isInstance)) {
+            return Chooser.Outcome.CANCELLED;
+        }
+        boolean refused =
+                include(cause -> cause instanceof ConnectException || cause instanceof NoRouteToHostException);
+        return refused ? Chooser.Outcome.REFUSED : Chooser.Outcome.FAILURE;
+    }
+
+    /** Returns whether a connection has failed, and neither a timeout nor the caller has ended the attempt. */
+    boolean isConnectionFailure() {
+        return outcome() != Chooser.Outcome.CANCELLED
+                && include(cause -> cause instanceof IOException || hasName(cause, ".AbortedException"))
+                && !include(cause -> cause instanceof InterruptedIOException
+                        || cause instanceof CancellationException
+                        || hasName(cause, "TimeoutException"));
+    }
+
+    /** Netty ends the message with the address, as in {@code name/10.0.0.1:80}, {@code /10.0.0.1:80} or {@code /[::1]:80}. */
+    boolean isRefusalBy(ServiceInstance instance) {
+        String address = ".*[ /]\\[?" + Pattern.quote(instance.getHost()) + "(]|/.*)?:" + instance.getPort();
+        return include(cause -> cause instanceof ConnectException
+                && String.valueOf(cause.getMessage()).matches(address));
+    }
+}

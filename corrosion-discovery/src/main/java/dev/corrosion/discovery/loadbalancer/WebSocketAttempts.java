@@ -1,0 +1,45 @@
+package dev.corrosion.discovery.loadbalancer;
+
+import java.net.URI;
+import java.util.List;
+import org.springframework.http.HttpHeaders;
+import org.springframework.web.reactive.socket.WebSocketHandler;
+import org.springframework.web.reactive.socket.WebSocketSession;
+import org.springframework.web.reactive.socket.client.ReactorNettyWebSocketClient;
+import reactor.core.publisher.Mono;
+
+/** Follows and moves the handshakes of Gateway, whose filters see no failure, since it answers before it connects. */
+final class WebSocketAttempts extends ReactorNettyWebSocketClient {
+
+    private final ReactorNettyWebSocketClient client;
+
+    WebSocketAttempts(Object original) {
+        super(((ReactorNettyWebSocketClient) original).getHttpClient());
+        client = (ReactorNettyWebSocketClient) original;
+    }
+
+    @Override
+    public Mono<Void> execute(URI url, HttpHeaders headers, WebSocketHandler handler) {
+        return Mono.deferContextual(context -> {
+            Attempts attempts = context.getOrDefault(Attempts.class, null);
+            if (attempts == null || !attempts.isTarget(url)) {
+                return client.execute(url, headers, handler);
+            }
+            WebSocketHandler reporting = new WebSocketHandler() {
+                @Override
+                public List<String> getSubProtocols() {
+                    return handler.getSubProtocols();
+                }
+
+                @Override
+                public Mono<Void> handle(WebSocketSession session) {
+                    attempts.answered(101);
+                    return handler.handle(session);
+                }
+            };
+            return Attempts.run(
+                    () -> attempts.follow(client.execute(attempts.atTarget(url), headers, reporting), none -> 101),
+                    failure -> attempts.move(failure, true, false));
+        });
+    }
+}
