@@ -24,7 +24,8 @@ public final class FewerAutoConfigurations implements AutoConfigurationImportFil
             + "|Observation|Multipart|DiskSpace|SslHealth|WebSession).*");
 
     /** The two gateways exclude each other, so a test names the packages of these that it wants. */
-    private static final Pattern CLIENTS = Pattern.compile("org\\.springframework\\.cloud\\.(gateway|openfeign)\\..*");
+    private static final Pattern CLIENTS = Pattern.compile(
+            "org\\.springframework\\.cloud\\.(gateway|openfeign|circuitbreaker)\\..*|.*\\.resilience4j\\..*");
 
     public static final String CLIENT_PACKAGES = "test.client-packages";
 
