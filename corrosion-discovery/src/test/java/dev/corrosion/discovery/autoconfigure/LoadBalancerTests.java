@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.FakeCluster;
 import dev.corrosion.discovery.ServiceRows;
+import dev.corrosion.discovery.loadbalancer.DirectLoadBalancerConfiguration;
 import dev.corrosion.discovery.loadbalancer.InstanceCacheManager;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -190,7 +191,8 @@ class LoadBalancerTests {
         run(DIRECT, "spring.cloud.loadbalancer.retry.enabled=false");
         assertThat(supplier())
                 .extracting(Object::getClass)
-                .hasToString("class dev.corrosion.discovery.loadbalancer.SnapshotInstanceListSupplier");
+                .extracting(Class::getEnclosingClass)
+                .isEqualTo(DirectLoadBalancerConfiguration.class);
         assertThat(suppliedIds()).containsExactly("n1");
         registerInstanceInZoneSouth();
 
