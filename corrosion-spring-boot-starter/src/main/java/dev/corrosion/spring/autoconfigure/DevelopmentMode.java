@@ -2,11 +2,12 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.NodeProvider;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,11 +82,10 @@ final class DevelopmentMode implements CorrosionOpener {
     public Corrosion open(CorrosionOptions options) {
         Path file = options.database();
         if (!file.equals(database)) {
-            // In a group of its own, a node does not return to the members that it remembers.
+            // With an empty registry, a node does not return to the members that it remembers.
             return DataDirectories.isShared(file)
                             && options.cluster().bootstrap().isEmpty()
-                    ? new NodeProvider()
-                            .open(options, registry(UUID.randomUUID().toString(), file))
+                    ? new NodeProvider().open(options, new Nobody())
                     : Corrosion.open(options);
         }
         if (staysInWorkingDirectory()) {
@@ -145,12 +145,23 @@ final class DevelopmentMode implements CorrosionOpener {
         } else if (staysInWorkingDirectory()) {
             group += " in " + DEFAULT_DIRECTORY.toAbsolutePath();
         }
-        return registry(group, file);
-    }
-
-    private static LocalNodes registry(String group, Path file) {
         String user = DataDirectories.fileName(System.getProperty("user.name"));
         return new LocalNodes(
                 Path.of(System.getProperty("java.io.tmpdir"), "corrosion-development-" + user), group, file);
+    }
+
+    /** Registry of a node that runs alone. It needs no temporary directory. */
+    private static final class Nobody implements SeedRegistry {
+
+        @Override
+        public void register(InetSocketAddress address) {}
+
+        @Override
+        public List<InetSocketAddress> addresses() {
+            return List.of();
+        }
+
+        @Override
+        public void close() {}
     }
 }

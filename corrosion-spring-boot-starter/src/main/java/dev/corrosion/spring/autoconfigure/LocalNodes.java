@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.SeedRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,16 +44,34 @@ final class LocalNodes implements SeedRegistry {
     private record Entry(Path file, FileChannel channel, InetSocketAddress address) {}
 
     private final Path directory;
+    private final OwnDirectory ownership;
     private final String group;
     private final Path database;
     private @Nullable Entry entry;
 
-    /** @param group any text; only nodes with the same one see each other */
+    /**
+     * @param group any text; only nodes with the same one see each other
+     * @throws CorrosionException if the directory belongs to another user
+     */
     LocalNodes(Path directory, String group, Path database) {
-        this.directory = directory;
+        this.directory = directory.toAbsolutePath();
         this.group =
                 UUID.nameUUIDFromBytes(group.getBytes(StandardCharsets.UTF_8)).toString();
         this.database = database.toAbsolutePath().normalize();
+        this.ownership = new OwnDirectory(directory);
+        try {
+            ownership.claim();
+        } catch (OwnDirectory.TakenException e) {
+            throw new CorrosionException(
+                    "Development mode cannot use its temporary directory: " + e.getMessage()
+                            + ", who could make this application join their nodes and take their configuration. Have "
+                            + directory
+                            + " deleted, or give all your applications a directory of yours with -Djava.io.tmpdir, or set "
+                            + DevelopmentMode.PROPERTY + "=false to run alone",
+                    e);
+        } catch (IOException e) {
+            log.debug("Failed to create {}, which the registration reports: {}", directory, e.toString());
+        }
     }
 
     @Override
@@ -62,8 +81,7 @@ final class LocalNodes implements SeedRegistry {
         synchronized (OWN) {
             try {
                 // Others delete entries that are not locked, so the file gets its name last.
-                Path draft =
-                        Files.writeString(Files.createDirectories(directory).resolve(name), database.toString());
+                Path draft = Files.writeString(ownership.claim().resolve(name), database.toString());
                 entry = new Entry(file, FileChannel.open(draft, StandardOpenOption.WRITE), address);
                 entry.channel().lock(LOCKED_BYTE, 1, false);
                 Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
@@ -103,7 +121,7 @@ final class LocalNodes implements SeedRegistry {
     /** Returns the other running nodes of the group, and deletes the entries of killed ones. */
     List<Node> others() {
         List<Node> nodes = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(ownership.claim())) {
             for (Path file : files) {
                 Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
                 Path other = name.matches() ? databaseIfRunning(file) : null;
@@ -120,7 +138,13 @@ final class LocalNodes implements SeedRegistry {
         return nodes;
     }
 
-    private static @Nullable Path databaseIfRunning(Path file) {
+    private @Nullable Path databaseIfRunning(Path file) {
+        try {
+            ownership.requireOwn(file);
+        } catch (IOException e) {
+            log.debug("Ignoring the entry {}: {}", file, e.toString());
+            return null;
+        }
         synchronized (OWN) {
             if (OWN.containsKey(file)) {
                 return OWN.get(file);

@@ -1,23 +1,34 @@
 package dev.corrosion.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.FileMode;
 import dev.corrosion.node.NodeProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileOwnerAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
 class LocalNodesTests {
+
+    private static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
     private final Path directory;
 
@@ -42,15 +53,81 @@ class LocalNodesTests {
 
     @Test
     void listsRunningNodesOfItsGroupAlsoAfterTemporaryFilesWereDeleted() throws IOException {
-        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
         try (LocalNodes a = registry("", "a")) {
-            a.register(address);
+            a.register(ADDRESS);
             FileSystemUtils.deleteRecursively(directory.resolve("nodes"));
             assertThat(a.addresses()).isEmpty();
-            assertThat(registry("", "b").addresses()).containsExactly(address);
+            assertThat(registry("", "b").addresses()).containsExactly(ADDRESS);
             assertThat(registry("other", "b").addresses()).isEmpty();
         }
         assertThat(directory.resolve("nodes")).isEmptyDirectory();
+    }
+
+    @Test
+    void refusesADirectoryOfAnotherUser() throws IOException {
+        giveAway(Files.createDirectory(directory.resolve("nodes")));
+
+        assertThatThrownBy(() -> registry("", "a"))
+                .hasMessageContainingAll(directory.resolve("nodes") + " belongs to the user nobody", "java.io.tmpdir");
+    }
+
+    @Test
+    void followsALinkOnlyIfItAndItsTargetBelongToThisUser() throws IOException {
+        Path target = Files.createDirectory(directory.resolve("target"));
+        Path link = Files.createSymbolicLink(directory.resolve("nodes"), target);
+        assertThat(registry("", "a").others()).isEmpty();
+
+        giveAway(link);
+        assertThatThrownBy(() -> registry("", "a")).hasMessageContaining("belongs to the user nobody");
+
+        Files.delete(link);
+        Files.createSymbolicLink(link, giveAway(target));
+        assertThatThrownBy(() -> registry("", "a")).hasMessageContaining("belongs to the user nobody");
+    }
+
+    @Test
+    void keepsOthersOutOfItsDirectoryAndIgnoresWhatTheyHaveLeft() throws IOException {
+        assumeTrue(FileMode.isSupported(directory));
+        Path nodes = Files.createDirectory(directory.resolve("nodes"));
+        Files.setPosixFilePermissions(nodes, PosixFilePermissions.fromString("rwxrwxrwx"));
+        try (LocalNodes a = registry("", "a");
+                LocalNodes deep = new LocalNodes(directory.resolve("new/nodes"), "", directory.resolve("c"))) {
+            a.register(ADDRESS);
+            deep.register(ADDRESS);
+            for (String name : List.of("nodes", "new", "new/nodes")) {
+                assertThat(Files.getPosixFilePermissions(directory.resolve(name)))
+                        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+            }
+
+            try (Stream<Path> entries = Files.list(nodes)) {
+                giveAway(entries.findFirst().orElseThrow());
+            }
+            assertThat(registry("", "b").others()).isEmpty();
+        }
+    }
+
+    @Test
+    void leavesADirectoryThatAnotherUserHasCreatedAnew() throws IOException {
+        try (LocalNodes a = registry("", "a")) {
+            a.register(ADDRESS);
+            FileSystemUtils.deleteRecursively(directory.resolve("nodes"));
+            giveAway(Files.createDirectory(directory.resolve("nodes")));
+
+            assertThat(a.addresses()).isEmpty();
+            assertThat(directory.resolve("nodes")).isEmptyDirectory();
+        }
+    }
+
+    /** Skips the rest of the test unless it runs as root. */
+    private static Path giveAway(Path file) {
+        try {
+            Files.getFileAttributeView(file, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                    .setOwner(
+                            file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
+            return file;
+        } catch (IOException e) {
+            return abort("cannot change the owner of a file: " + e);
+        }
     }
 
     @Test
