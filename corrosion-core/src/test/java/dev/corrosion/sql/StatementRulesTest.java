@@ -68,6 +68,8 @@ class StatementRulesTest {
                 "DELETE FROM __corrosion_meta",
                 "INSERT INTO main.__corrosion_meta VALUES (1, 2)",
                 "INSERT OR REPLACE INTO \"__Corrosion_meta\" VALUES (1, 2)",
+                "INSERT INTO '__corrosion_meta' VALUES (1, 2)",
+                "UPDATE OR IGNORE 'main'.'__Corrosion_meta' SET value = 1",
                 "UPDATE OR IGNORE [__corrosion_meta] SET value = 1",
                 "WITH x AS (SELECT 1) UPDATE __corrosion_meta SET value = 1",
                 "UPDATE t SET title = __corrosion_seq(1, 1000)",

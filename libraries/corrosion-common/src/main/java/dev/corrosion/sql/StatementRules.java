@@ -36,6 +36,12 @@ public final class StatementRules {
         }
         for (int i = 0; i < tokens.size(); i++) {
             SqlToken token = tokens.get(i);
+            // SQLite takes a text for the name of a table where it expects one.
+            if (token.kind() == Kind.LITERAL
+                    && isWritten(tokens, i)
+                    && SqlNames.lower(token.text()).startsWith("'" + INTERNAL)) {
+                throw metadata(token);
+            }
             if (token.kind() != Kind.WORD && token.kind() != Kind.QUOTED) {
                 continue;
             }
@@ -45,10 +51,14 @@ public final class StatementRules {
                         + " statements must not use it");
             }
             if (name.startsWith(INTERNAL) && (isCalled(tokens, i) || isWritten(tokens, i))) {
-                throw new CorrosionException(token.name()
-                        + " contains replication metadata of the node: it can be read, but not written" + " or called");
+                throw metadata(token);
             }
         }
+    }
+
+    private static CorrosionException metadata(SqlToken token) {
+        return new CorrosionException(
+                token.name() + " contains replication metadata of the node: it can be read, but not written or called");
     }
 
     private static void checkExplained(List<SqlToken> tokens) {
