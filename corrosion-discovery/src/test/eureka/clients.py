@@ -11,7 +11,7 @@ from processes import Processes, free_port, send, url, wait_until
 
 TOKEN = "a-token-for-tests-only"
 BEARER = {"Authorization": f"Bearer {TOKEN}"}
-AGENT = ["--corrosion.http.tokens[0].name=eureka", f"--corrosion.http.tokens[0].token={TOKEN}", "--corrosion.http.tokens[0].scopes=read,write"]
+AGENT = ["--corrosion.http.tokens[0].name=eureka", f"--corrosion.http.tokens[0].token={TOKEN}", "--corrosion.http.tokens[0].scopes=application"]
 ODD = {"zone": "north", "note": "<b>&\"", "prometheus.io/path": "/metrics"}
 
 

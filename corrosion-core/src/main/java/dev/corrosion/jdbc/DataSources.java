@@ -2,7 +2,9 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.store.Database;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -11,6 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
 /** Resources shared by all data sources of a node: the connection limit, the readers and the writer. Thread-safe. */
@@ -91,9 +94,11 @@ public final class DataSources implements AutoCloseable {
     /**
      * Waits for the writer and borrows it.
      *
+     * @param restriction null if the transaction may change all tables
      * @throws SQLException on a timeout, or if nothing can be written
      */
-    BorrowedConnection borrowWriter(DataSourceOptions options) throws SQLException {
+    BorrowedConnection borrowWriter(DataSourceOptions options, @Nullable ApplicationWrites restriction)
+            throws SQLException {
         requireOpen();
         if (isWriting(Thread.currentThread())) {
             throw SqlExceptions.unavailable(
@@ -109,7 +114,7 @@ public final class DataSources implements AutoCloseable {
         }
         boolean acquired = false;
         try {
-            borrowed.acquire(transactions);
+            borrowed.acquire(restriction == null ? transactions : restricted(restriction));
             if (closed) { // it waited for a transaction that close() has rolled back
                 borrowed.revoke(SqlExceptions::nodeClosed);
                 throw SqlExceptions.nodeClosed();
@@ -121,6 +126,22 @@ public final class DataSources implements AutoCloseable {
             }
         }
         return borrowed;
+    }
+
+    private TransactionRunner restricted(ApplicationWrites restriction) {
+        return (body, timeout) -> transactions.write(
+                new TransactionRunner.Body() {
+                    @Override
+                    public void run(Connection connection) throws SQLException {
+                        body.run(connection);
+                    }
+
+                    @Override
+                    public void check(Set<String> tables) {
+                        restriction.check(tables);
+                    }
+                },
+                timeout);
     }
 
     /** Creates a call with a timeout. */

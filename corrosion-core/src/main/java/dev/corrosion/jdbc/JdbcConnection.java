@@ -1,6 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.internal.access.ApplicationWrites;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -43,6 +44,9 @@ final class JdbcConnection extends ProxyHandler {
     private final AtomicBoolean closed = new AtomicBoolean();
     private boolean autoCommit = true;
     private boolean readOnly;
+
+    /** Applies to the transactions that begin after it is set. */
+    private @Nullable ApplicationWrites restriction;
 
     /** Set from the first statement of a transaction to its end, even if the connection was revoked meanwhile. */
     private volatile @Nullable BorrowedConnection transaction;
@@ -117,7 +121,12 @@ final class JdbcConnection extends ProxyHandler {
                 }
             }
             case "releaseSavepoint" -> savepoint("RELEASE ", argument(args, 0, Savepoint.class));
-            case "clearWarnings", "setCatalog", "setSchema", "setClientInfo", "setHoldability" -> {
+            case "setClientInfo" -> {
+                if (ApplicationWrites.CLIENT_INFO.equals(args[0])) {
+                    restriction = new ApplicationWrites(argument(args, 1, String.class));
+                }
+            }
+            case "clearWarnings", "setCatalog", "setSchema", "setHoldability" -> {
                 // accepted without effect, like by the driver: there is one catalog and one holdability
             }
             default -> {
@@ -255,7 +264,9 @@ final class JdbcConnection extends ProxyHandler {
         }
         DataSourceOptions limited = optionsWith(timeoutSeconds);
         return borrowForStatement(
-                sql.writes() ? node.borrowWriter(limited) : node.borrowReader(false, share.ofStatement, limited));
+                sql.writes()
+                        ? node.borrowWriter(limited, restriction)
+                        : node.borrowReader(false, share.ofStatement, limited));
     }
 
     /** Returns a connection for reading metadata of statements and tables. */
@@ -286,7 +297,9 @@ final class JdbcConnection extends ProxyHandler {
     private BorrowedConnection transaction(DataSourceOptions limited) throws SQLException {
         BorrowedConnection running = transaction;
         if (running == null) {
-            running = readOnly ? node.borrowReader(true, share.ofTransaction, limited) : node.borrowWriter(limited);
+            running = readOnly
+                    ? node.borrowReader(true, share.ofTransaction, limited)
+                    : node.borrowWriter(limited, restriction);
             transaction = running;
             requireStillOpen(running);
         }

@@ -1,6 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.OverloadedException;
+import dev.corrosion.internal.access.RefusedException;
 import dev.corrosion.store.DatabaseClosedException;
 import dev.corrosion.store.SqlErrors;
 import java.sql.SQLDataException;
@@ -78,6 +79,9 @@ final class SqlExceptions {
         }
         if (failure instanceof OverloadedException) {
             return new SQLTransientConnectionException(message, "08004", failure);
+        }
+        if (failure.getCause() instanceof RefusedException) {
+            return new SQLNonTransientException(message, "42501", failure);
         }
         if (failure.getCause() instanceof SQLException cause) {
             return translate(cause);

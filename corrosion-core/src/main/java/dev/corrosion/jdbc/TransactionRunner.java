@@ -3,6 +3,7 @@ package dev.corrosion.jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Runs transactions of the node, which are recorded, committed as one version and sent to peers. */
@@ -14,6 +15,9 @@ public interface TransactionRunner {
     interface Body {
         /** Runs on the writer thread, inside the transaction. An exception rolls back everything. */
         void run(Connection connection) throws SQLException;
+
+        /** Gets the replicated tables that it has changed, before the commit. An exception rolls back everything. */
+        default void check(Set<String> tables) {}
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.corrosion.broadcast.Broadcast;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.LocalTransaction;
 import dev.corrosion.crdt.replica.Replica;
+import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.jdbc.RolledBackException;
 import dev.corrosion.jdbc.TransactionRunner;
 import dev.corrosion.memory.Heap;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,13 +120,20 @@ public final class LocalWriter {
     }
 
     public CompletableFuture<WriteResult> write(List<Statement> statements) {
+        ApplicationWrites restriction = ApplicationWrites.of(statements);
+        return restriction == null
+                ? write(statements, tables -> {})
+                : write(statements.subList(0, statements.size() - 1), restriction::check);
+    }
+
+    private CompletableFuture<WriteResult> write(List<Statement> statements, Consumer<Set<String>> check) {
         beforeWrite.run();
         if (refusal != null) {
             return counted(refused());
         }
         boolean urgent = priority.areWrittenBy(statements);
         CompletableFuture<Committed> written =
-                database.write(new Transaction(connection -> execute(connection, statements), false, urgent));
+                database.write(new Transaction(connection -> execute(connection, statements), check, false, urgent));
         if (urgent) {
             lastWithPriority = written;
         }
@@ -148,7 +157,7 @@ public final class LocalWriter {
         };
         return counted(
                 refusal == null
-                        ? database.write(new Transaction(alone, true, false), timeout)
+                        ? database.write(new Transaction(alone, body::check, true, false), timeout)
                                 .thenApply(Committed::result)
                         : refused());
     }
@@ -212,6 +221,7 @@ public final class LocalWriter {
     private final class Transaction implements WriteTask<Committed> {
 
         private final Body body;
+        private final Consumer<Set<String>> check;
         private final boolean solo;
         private final boolean urgent;
         private final long given = counters.timings.now();
@@ -219,7 +229,8 @@ public final class LocalWriter {
         /** Start of the last run, since a transaction may have to run again. Writer thread only. */
         private long begun = given;
 
-        Transaction(Body body, boolean solo, boolean urgent) {
+        Transaction(Body body, Consumer<Set<String>> check, boolean solo, boolean urgent) {
+            this.check = check;
             this.body = body;
             this.solo = solo;
             this.urgent = urgent;
@@ -241,6 +252,7 @@ public final class LocalWriter {
             replica.recorder().begin(clock.instant());
             List<Executed> executed = body.run(connection);
             LocalTransaction transaction = replica.recorder().finish();
+            check.accept(transaction.tables());
             guard.requireOwn(transaction.tables());
             replica.schema().roles().requireDeclared(transaction.tables());
             List<Long> affected = new ArrayList<>(executed.size());

@@ -8,6 +8,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.discovery.registration.CorrosionRegistration;
+import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import dev.corrosion.http.autoconfigure.HttpServerLifecycle;
 import dev.corrosion.spring.CorrosionTemplate;
 import java.nio.file.Path;
@@ -29,6 +31,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 @NullUnmarked
 class AgentClientTests {
 
+    private static final String TOKEN = "k3J9-0123456789-xQ7";
+
     @TempDir
     Path directory;
 
@@ -48,6 +52,7 @@ class AgentClientTests {
                         "server.port=0",
                         "spring.main.banner-mode=off",
                         "corrosion.discovery.deregister-delay=0",
+                        "corrosion.agent-token=" + TOKEN,
                         "corrosion.cluster.port=0")
                 .properties(properties)
                 .run();
@@ -65,6 +70,9 @@ class AgentClientTests {
                 "spring.application.name=agent",
                 "corrosion.discovery.register=false",
                 "corrosion.http.port=" + port,
+                "corrosion.http.tokens[0].name=applications",
+                "corrosion.http.tokens[0].token=" + TOKEN,
+                "corrosion.http.tokens[0].scopes=application",
                 "corrosion.cluster.host=" + host,
                 "corrosion.node.data-directory=" + directory);
     }
@@ -97,6 +105,13 @@ class AgentClientTests {
             assertThat(discovery(agent).getInstances("orders"))
                     .isEqualTo(discovery(orders).getInstances("orders"));
         });
+
+        CorrosionServiceRegistry registry = orders.getBean(CorrosionServiceRegistry.class);
+        CorrosionRegistration registration = orders.getBean(CorrosionRegistration.class);
+        registry.setStatus(registration, "OUT_OF_SERVICE");
+        await().until(() -> discovery(agent).getInstances("orders").isEmpty());
+        registry.setStatus(registration, "UP");
+        await().until(() -> discovery(agent).getInstances("orders").size() == 1);
 
         orders.getBean(CorrosionClient.class).close(); // like the end of the process, without deregistering
         await().untilAsserted(() ->
@@ -188,5 +203,9 @@ class AgentClientTests {
                         .collectList()
                         .block())
                 .containsExactly("first");
+        assertThatExceptionOfType(CorrosionException.class)
+                .isThrownBy(() -> template.execute("INSERT INTO traffic_rules (service, share) VALUES ('stock', 0)")
+                        .block())
+                .withMessageContaining("lacks the scope write, which changes of the table traffic_rules need");
     }
 }

@@ -151,13 +151,17 @@ class ConsoleInApplicationTests {
                 "corrosion.http.tokens[1].scopes=read,write",
                 "corrosion.http.tokens[2].name=limited",
                 "corrosion.http.tokens[2].token=limited-" + TestApplication.TOKEN,
-                "corrosion.http.tokens[2].tables=orders");
+                "corrosion.http.tokens[2].tables=orders",
+                "corrosion.http.tokens[3].name=shop",
+                "corrosion.http.tokens[3].token=shop-" + TestApplication.TOKEN,
+                "corrosion.http.tokens[3].scopes=application");
 
         assertThat(application.get("/corrosion/").statusCode()).isEqualTo(200);
         assertThat(application.get("/corrosion/api/node").statusCode()).isEqualTo(401);
         assertThat(write("").statusCode()).isEqualTo(401);
         assertThat(write(TestApplication.TOKEN).statusCode()).isEqualTo(403);
         assertThat(write("writer-" + TestApplication.TOKEN).body()).isEqualTo("{\"rows\":1,\"committed\":false}");
+        assertThat(write("shop-" + TestApplication.TOKEN).body()).contains("token shop lacks the scope write");
         assertThat(write("limited-" + TestApplication.TOKEN).body()).contains("restricted to some tables");
         assertThat(application
                         .send(application

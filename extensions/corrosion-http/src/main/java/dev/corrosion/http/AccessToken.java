@@ -23,7 +23,12 @@ public record AccessToken(String name, String secret, Set<Scope> scopes, Set<Str
         /** Queries, subscriptions, updates, table statistics and health. */
         READ,
         /** Transactions. */
-        WRITE
+        WRITE,
+        /**
+         * Everything of {@link #READ}, and transactions that change neither the table {@code config} nor {@code traffic_rules}. It
+         * does not permit operations of the node, such as reloading the schema.
+         */
+        APPLICATION
     }
 
     public AccessToken {

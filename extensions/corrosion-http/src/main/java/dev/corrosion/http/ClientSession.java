@@ -9,7 +9,6 @@ import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.protocol.SessionCodec;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.RefusedException;
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.WriteAccess;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -130,10 +129,7 @@ public final class ClientSession {
 
     private void leave(long id, Operation.OnDisconnect leave) {
         try {
-            leave.statements().forEach(statement -> {
-                caller.require(Scope.WRITE);
-                WriteAccess.require(caller, statement);
-            });
+            leave.statements().forEach(statement -> WriteAccess.requireForLater(caller, statement));
         } catch (RefusedException e) {
             fail(id, String.valueOf(e.getMessage()));
             return;
@@ -189,8 +185,9 @@ public final class ClientSession {
         if (known != null && sessions.end(known, this) && !stopping && !onDisconnect.isEmpty()) {
             sessions.executeLeft(
                     known,
+                    caller,
                     stalls.ended(),
-                    onDisconnect.values().stream().flatMap(List::stream).toArray(Statement[]::new));
+                    onDisconnect.values().stream().flatMap(List::stream).toList());
         }
     }
 }

@@ -6,8 +6,10 @@ import dev.corrosion.SyncState;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.internal.WriteSubmitter;
+import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.ReadAccess;
+import dev.corrosion.internal.access.RefusedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -84,11 +86,14 @@ final class ClientSessions implements AutoCloseable {
     }
 
     /** Executes what a client has left unless it has returned by then, and tries again if the database is busy or cannot be written. */
-    void executeLeft(UUID client, Duration delay, Statement... statements) {
+    void executeLeft(UUID client, Caller caller, Duration delay, List<Statement> statements) {
+        Statement[] marked = ApplicationWrites.mark(caller, statements).toArray(Statement[]::new);
         Mono<?> write = Mono.defer(() -> sessions.containsKey(client)
                         ? Mono.empty()
-                        : writersFor(List.of(statements)).call(() -> corrosion.write(statements)))
-                .retryWhen(Retry.backoff(CLEANUP_ATTEMPTS, CLEANUP_DELAY).doBeforeRetryAsync(retry -> whenWritable()));
+                        : writersFor(statements).call(() -> corrosion.write(marked)))
+                .retryWhen(Retry.backoff(CLEANUP_ATTEMPTS, CLEANUP_DELAY)
+                        .filter(e -> !(e.getCause() instanceof RefusedException))
+                        .doBeforeRetryAsync(retry -> whenWritable()));
         (delay.isZero() ? write : Mono.delay(delay).filter(tick -> !closed).flatMap(tick -> write))
                 .subscribe(done -> {}, e -> log.warn("Failed to clean up after a client that is gone", e));
     }

@@ -7,6 +7,7 @@ import dev.corrosion.Operations;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.ReadAccess;
 import dev.corrosion.internal.access.Scope;
@@ -63,7 +64,7 @@ final class SessionOperations {
                     : callForLong(() -> write(caller, write));
         } else if (operation instanceof Operation.Await wait) {
             return callForLong(() -> {
-                if (!caller.scopes().contains(Scope.WRITE)) { // a writer waits for its own transactions
+                if (!caller.has(Scope.WRITE)) { // a writer waits for its own transactions
                     caller.require(Scope.READ);
                 }
                 corrosion.await(wait.actorId(), wait.version(), wait.timeout());
@@ -164,7 +165,8 @@ final class SessionOperations {
     private AcknowledgedWrite write(Caller caller, Operation.Write write) {
         caller.require(Scope.WRITE);
         write.statements().forEach(statement -> WriteAccess.requireWithResult(caller, statement));
-        Statement[] statements = write.statements().toArray(Statement[]::new);
+        Statement[] statements =
+                ApplicationWrites.mark(caller, write.statements()).toArray(Statement[]::new);
         return write.wanted() == null
                 ? new AcknowledgedWrite(corrosion.write(statements), true, List.of(), List.of())
                 : corrosion.write(write.wanted(), statements);
@@ -181,7 +183,7 @@ final class SessionOperations {
         } else if (operation instanceof Operation.FindSubscription find) {
             return new Operation.FoundSubscription(corrosion.subscription(find.subscription()));
         } else if (operation instanceof Operation.Command command) {
-            caller.require(Scope.WRITE);
+            caller.requireOperator();
             requireAllTables(caller);
             return run(corrosion.operations(), command);
         }

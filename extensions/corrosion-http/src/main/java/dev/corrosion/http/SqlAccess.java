@@ -57,9 +57,9 @@ public final class SqlAccess {
         }
     }
 
-    /** Requires write access to the table that a statement changes. */
+    /** Requires write access to the table that a statement changes. The scope application is not enough. */
     public void requireWrite(String sql) {
-        ApiException.check(() -> caller.require(Scope.WRITE));
+        ApiException.check(caller::requireOperator);
         ApiException.check(() -> WriteAccess.requireWithResult(caller, Statement.of(sql)));
     }
 }

@@ -7,7 +7,9 @@ import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.internal.WriteSubmitter;
+import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.RefusedException;
 import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.WriteAccess;
 import dev.corrosion.memory.HeapFullException;
@@ -52,7 +54,7 @@ final class Transactions {
         return request.body(limits.bodyBytes()).flatMap(body -> {
             List<Statement> statements = StatementReader.many(body, limits.statements());
             statements.forEach(statement -> WriteAccess.require(caller, statement));
-            Mono<ApiResponse> response = write(request, statements, body.length)
+            Mono<ApiResponse> response = write(request, ApplicationWrites.mark(caller, statements), body.length)
                     .onErrorResume(CorrosionException.class, e -> failed(e, statements));
             return timeout == null || timeout.isZero() ? response : withTimeout(timeout, response);
         });
@@ -147,6 +149,9 @@ final class Transactions {
         if (e instanceof OverloadedException
                 || (e.getCause() instanceof HeapFullException full && full.isTemporary())) {
             return Mono.error(ApiException.overloaded(String.valueOf(e.getMessage())));
+        }
+        if (e.getCause() instanceof RefusedException) {
+            return Mono.error(ApiException.forbidden(String.valueOf(e.getMessage())));
         }
         boolean bad = e instanceof WriteException && isClientError(e.getCause());
         return Mono.just(errorResponse(bad ? ApiException.BAD_REQUEST : ApiException.FAILED, message(e, statements)));

@@ -33,4 +33,21 @@ class CallerPermissionsTests {
         assertThatThrownBy(() -> access.requireWrite("DELETE FROM other")).hasFieldOrPropertyWithValue("status", 403);
         assertThatThrownBy(() -> access.requireRead("SELECT 1", 0)).hasFieldOrPropertyWithValue("status", 403);
     }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void applicationMayRegisterButNotWriteWhatOperatorsDecide() {
+        AccessToken token = new AccessToken("shop", "k3J9-0123456789-xQ7", Set.of(Scope.APPLICATION), Set.of());
+        CallerPermissions caller = new CallerPermissions(token.caller());
+
+        caller.requireRead("*");
+        caller.requireWrite("services");
+        caller.requireWrite("checks");
+        for (String table : Set.of("*", "Config", "traffic_rules")) {
+            assertThatThrownBy(() -> caller.requireWrite(table)).hasMessageContaining("lacks the scope write");
+        }
+        // Its user runs the statement, so nothing would check the tables that it changes.
+        assertThatThrownBy(() -> new SqlAccess(mock(), mock(), token).requireWrite("DELETE FROM todo"))
+                .hasFieldOrPropertyWithValue("status", 403);
+    }
 }

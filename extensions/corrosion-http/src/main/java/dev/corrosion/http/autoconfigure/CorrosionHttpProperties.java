@@ -69,7 +69,7 @@ public record CorrosionHttpProperties(
      * @param name Name of the token in error messages.
      * @param token Secret that clients send in the header "Authorization: Bearer". At least 16 printable ASCII characters without
      *     spaces.
-     * @param scopes Permitted operations: read for queries, subscriptions, updates, statistics and health; write for transactions.
+     * @param scopes Permitted operations: read for queries, subscriptions, updates, statistics and health; write for transactions and operations of the node; application for all of read, and for transactions that change neither config nor traffic_rules.
      * @param tables Tables to which the token is restricted. If empty, it is valid for all tables.
      */
     public record Token(

@@ -37,7 +37,7 @@ record Client(Catalog.SessionInfo info, Caller caller, ReadAccess reads, Map<Str
             plan.catalog().forEach(this::requireCatalog);
             return;
         }
-        if (plan.locks() && !caller.scopes().contains(Scope.WRITE)) {
+        if (plan.locks() && !caller.has(Scope.WRITE)) {
             throw new PgException("42501", "the token lacks the scope write, which locks of rows need");
         }
         String written = plan.written();
@@ -77,9 +77,7 @@ record Client(Catalog.SessionInfo info, Caller caller, ReadAccess reads, Map<Str
     /** Returns what the client may know of an error, since that of a calculation can quote a stored value. */
     Failure told(Throwable e, String statement) {
         Failure failure = Failure.of(e, statement);
-        return e instanceof SQLException
-                        && failure.sqlState().matches("(22|0A).*|54000")
-                        && !caller.scopes().contains(Scope.READ)
+        return e instanceof SQLException && failure.sqlState().matches("(22|0A).*|54000") && !caller.has(Scope.READ)
                 ? Failure.error(
                         failure.sqlState(), "a value is invalid; only a token with the scope read is told which")
                 : failure;

@@ -39,7 +39,7 @@ final class Statements implements AutoCloseable {
             Running running) {
         this.backend = backend;
         this.client = client;
-        this.transaction = new Transaction(backend, settings, running);
+        this.transaction = new Transaction(backend, client.caller(), settings, running);
         this.settings = settings;
         this.channels = channels;
         this.objects = objects;

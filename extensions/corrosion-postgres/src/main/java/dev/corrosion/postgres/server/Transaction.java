@@ -1,5 +1,7 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.internal.access.ApplicationWrites;
+import dev.corrosion.internal.access.Caller;
 import dev.corrosion.postgres.sql.Plan;
 import dev.corrosion.postgres.type.PgException;
 import java.sql.Connection;
@@ -42,6 +44,7 @@ final class Transaction implements AutoCloseable {
     }
 
     private final Backend backend;
+    private final Caller caller;
     private final List<Mark> marks = new ArrayList<>();
     private @Nullable Connection connection;
 
@@ -68,8 +71,9 @@ final class Transaction implements AutoCloseable {
     private final Settings settings;
     private final Running running;
 
-    Transaction(Backend backend, Settings settings, Running running) {
+    Transaction(Backend backend, Caller caller, Settings settings, Running running) {
         this.backend = backend;
+        this.caller = caller;
         this.settings = settings;
         this.running = running;
     }
@@ -198,6 +202,7 @@ final class Transaction implements AutoCloseable {
     private Connection writer(Duration wait) throws SQLException {
         Connection open = connection();
         if (!held) {
+            ApplicationWrites.mark(caller, open);
             open.setAutoCommit(false);
             running.limitWait(wait);
             try {

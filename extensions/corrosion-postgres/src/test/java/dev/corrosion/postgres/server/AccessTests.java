@@ -31,6 +31,12 @@ class AccessTests {
 
     private static final String SECRET = "0123456789abcdef";
 
+    private static final String CONFIG = """
+            CREATE TABLE config (key TEXT NOT NULL PRIMARY KEY, value TEXT);
+            CREATE TABLE wishes (key TEXT NOT NULL PRIMARY KEY);
+            CREATE TRIGGER granted AFTER INSERT ON wishes BEGIN INSERT INTO config VALUES (NEW.key, 'wished'); END;
+            """;
+
     @TempDir
     static Path directory;
 
@@ -38,13 +44,16 @@ class AccessTests {
 
     @BeforeAll
     static void start() {
-        node = TestNode.start(
+        List<Token> tokens = List.of(
+                token("shop", Set.of(Scope.APPLICATION), Set.of()),
+                token("admin", Set.of(Scope.READ, Scope.WRITE), Set.of()),
+                token("reader", Set.of(Scope.READ), Set.of()),
+                token("writer", Set.of(Scope.WRITE), Set.of()),
+                token("todo", Set.of(Scope.READ, Scope.WRITE), Set.of("todo")));
+        node = new TestNode(
                 directory,
-                List.of(
-                        token("admin", Set.of(Scope.READ, Scope.WRITE), Set.of()),
-                        token("reader", Set.of(Scope.READ), Set.of()),
-                        token("writer", Set.of(Scope.WRITE), Set.of()),
-                        token("todo", Set.of(Scope.READ, Scope.WRITE), Set.of("todo"))));
+                new PostgresOptions("127.0.0.1", 0, null, false, PostgresLimits.DEFAULT, tokens),
+                TestNode.SCHEMA + CONFIG);
         node.corrosion.write(Statement.of("INSERT INTO todo (id, title) VALUES (1, 'milk')"));
     }
 
@@ -78,6 +87,26 @@ class AccessTests {
         try (Connection connection = connect("admin")) {
             execute(connection, "INSERT INTO secret (id, word) VALUES (1, 'x')");
             execute(connection, "SELECT * FROM secret");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO config VALUES ('a', 'x')",
+                "COPY public.config FROM STDIN",
+                "INSERT INTO wishes VALUES ('b')",
+                "BEGIN; SAVEPOINT s; INSERT INTO wishes VALUES ('c') RETURNING key; RELEASE s; COMMIT"
+            })
+    void applicationMayNotChangeTheConfiguration(String sql) throws SQLException {
+        try (Connection connection = connect("shop")) {
+            assertRefused(connection, sql)
+                    .hasMessageContaining("lacks the scope write, which changes of the table config need");
+
+            assertThat(TestNode.answer(connection, "SELECT count(*) FROM config"))
+                    .isEqualTo("0");
+            execute(connection, "SELECT * FROM todo FOR UPDATE");
+            execute(connection, "INSERT INTO secret (id) VALUES (77) RETURNING id; DELETE FROM secret WHERE id = 77");
         }
     }
 

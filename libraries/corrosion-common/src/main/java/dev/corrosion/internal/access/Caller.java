@@ -17,12 +17,33 @@ public record Caller(String name, Set<Scope> scopes, Set<String> tables) {
     /** Client with all permissions, for requests that need no token. */
     public static final Caller TRUSTED = new Caller("anonymous", Set.of(Scope.READ, Scope.WRITE), Set.of());
 
+    /** Whether the client may read, or write some table. Use it instead of {@link #scopes}, since one scope can include another. */
+    public boolean has(Scope scope) {
+        return scopes.contains(scope) || scopes.contains(Scope.APPLICATION);
+    }
+
+    /** Whether its transactions must be {@linkplain ApplicationWrites#mark marked}. */
+    public boolean isApplication() {
+        return scopes.contains(Scope.APPLICATION) && !scopes.contains(Scope.WRITE);
+    }
+
+    /** Requires the scope write itself: for operations of the node, and for writes whose tables nothing checks. */
+    public void requireOperator() {
+        require(Scope.WRITE);
+        if (isApplication()) {
+            throw RefusedException.forbidden(
+                    "token " + name + LACKS_SCOPE
+                            + "write, which this needs: the scope application does not permit it, so use the token of an operator");
+        }
+    }
+
     public void require(Scope scope) {
-        if (!scopes.contains(scope)) {
+        if (!has(scope)) {
             String missing = scope == Scope.READ ? "read" : "write";
             throw RefusedException.forbidden(
                     name.isEmpty()
-                            ? "clients without a token may not " + missing + " here"
+                            ? "clients without a token may not " + missing + " here: use a token with the scope "
+                                    + missing + ", or log in as a user who may"
                             : "token " + name + LACKS_SCOPE + missing);
         }
     }
@@ -57,5 +78,11 @@ public record Caller(String name, Set<Scope> scopes, Set<String> tables) {
     public void require(Scope scope, String table) {
         require(scope);
         requireTable(table);
+        if (scope == Scope.WRITE && isApplication()) {
+            if (table.equals(ALL)) {
+                requireOperator();
+            }
+            new ApplicationWrites(name).require(table);
+        }
     }
 }

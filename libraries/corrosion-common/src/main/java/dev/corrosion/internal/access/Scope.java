@@ -6,7 +6,9 @@ import java.util.stream.Collectors;
 /** Operations that a client may be permitted. */
 public enum Scope {
     READ,
-    WRITE;
+    WRITE,
+    /** Reading, and {@linkplain ApplicationWrites writing as an application}. */
+    APPLICATION;
 
     /** Converts between these scopes and those of the public API, which have the same names. */
     public static <T extends Enum<T>> Set<T> convert(Set<? extends Enum<?>> scopes, Class<T> type) {

@@ -21,7 +21,8 @@ public record Token(String name, String secret, Set<Scope> scopes, Set<String> t
                     + " printable ASCII characters without spaces: generate one with `openssl rand -base64 32`");
         }
         if (scopes.isEmpty()) {
-            throw new IllegalArgumentException("token " + name + " has no scopes: set read, write or both");
+            throw new IllegalArgumentException(
+                    "token " + name + " has no scopes: set application, or read, write or both");
         }
         scopes = Set.copyOf(scopes);
         tables = tables.stream().map(SqlNames::lower).collect(Collectors.toUnmodifiableSet());

@@ -31,8 +31,7 @@ public final class WriteAccess {
      * of clients, so only one that may operate the node can skip them.
      */
     public static void require(Caller caller, Statement statement) {
-        if (SkipTriggers.is(statement)
-                && (caller.isLimited() || !caller.scopes().contains(Scope.READ))) {
+        if (SkipTriggers.is(statement) && (caller.isLimited() || caller.isApplication() || !caller.has(Scope.READ))) {
             throw RefusedException.forbidden(
                     "writing without triggers needs a token with the scopes read and write for all tables");
         }
@@ -44,9 +43,24 @@ public final class WriteAccess {
     /** Like {@link #require}, for protocols that answer with the rows of a RETURNING clause. */
     public static void requireWithResult(Caller caller, Statement statement) {
         require(caller, statement);
-        if (!caller.scopes().contains(Scope.READ) && returnsRows(tokenize(statement))) {
+        if (!caller.has(Scope.READ) && returnsRows(tokenize(statement))) {
             throw RefusedException.forbidden(
                     "token " + caller.name() + Caller.LACKS_SCOPE + "read, which RETURNING and queries need");
+        }
+    }
+
+    /**
+     * Like {@link #require}, for a statement that runs when its client is gone. If it plainly writes a table that the node would
+     * refuse then, the client learns it now.
+     */
+    public static void requireForLater(Caller caller, Statement statement) {
+        caller.require(Scope.WRITE);
+        require(caller, statement);
+        if (caller.isApplication()) {
+            WriteAccess text = new WriteAccess(tokenize(statement));
+            if (text.skipVerb()) {
+                caller.require(Scope.WRITE, text.tokens.get(text.at).name());
+            }
         }
     }
 
@@ -64,7 +78,8 @@ public final class WriteAccess {
         }
     }
 
-    private String target(Caller caller) {
+    /** Returns whether the statement is a write that names its table next. */
+    private boolean skipVerb() {
         String verb = word();
         boolean known =
                 switch (verb) {
@@ -74,7 +89,11 @@ public final class WriteAccess {
                     case "DELETE" -> take("FROM");
                     default -> false;
                 };
-        if (!known || at >= tokens.size()) {
+        return known && at < tokens.size();
+    }
+
+    private String target(Caller caller) {
+        if (!skipVerb()) {
             throw refused(caller, "statements other than INSERT INTO, REPLACE INTO, UPDATE and DELETE FROM");
         }
         SqlToken target = tokens.get(at++);
