@@ -1,7 +1,7 @@
 package dev.corrosion.console.webflux;
 
 import dev.corrosion.console.Console;
-import org.springframework.security.authentication.AnonymousAuthenticationToken;
+import dev.corrosion.http.webflux.Logins;
 import org.springframework.security.web.server.csrf.CsrfToken;
 import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
@@ -17,9 +17,7 @@ final class SecuredExchange {
      * @return whether a user is logged in
      */
     static Mono<Boolean> prepare(ServerWebExchange exchange) {
-        Mono<Boolean> authenticated = exchange.getPrincipal()
-                .map(principal -> !(principal instanceof AnonymousAuthenticationToken))
-                .defaultIfEmpty(false);
+        Mono<Boolean> authenticated = Logins.isAuthenticated(exchange);
         Mono<CsrfToken> token = exchange.getAttribute(CsrfToken.class.getName());
         if (token == null || !exchange.getRequest().getPath().value().endsWith(Console.FIRST_DATA)) {
             return authenticated;

@@ -31,7 +31,8 @@ public final class CorrosionWebFluxAutoConfiguration {
     WebFluxMount corrosionHttpMount(
             HttpApi api, CorrosionHttpProperties properties, ListableBeanFactory beans, Environment environment) {
         boolean secured = WebSecurity.hasSecurity(beans, SECURITY);
-        if (!secured && !api.requiresToken() && !WebSecurity.isLoopback(environment)) {
+        boolean localOnly = WebSecurity.isLoopback(environment);
+        if (!secured && !api.requiresToken() && !localOnly) {
             throw new CorrosionException(
                     "corrosion.http.base-path would give every client of the application access to the"
                             + " database: set corrosion.http.tokens, or add Spring Security and protect the path, or set"
@@ -41,6 +42,7 @@ public final class CorrosionWebFluxAutoConfiguration {
                 api,
                 path(String.valueOf(properties.basePath())),
                 secured,
+                localOnly,
                 properties.limits().requestTimeout());
     }
 

@@ -1,11 +1,13 @@
 package dev.corrosion.http.webflux;
 
+import dev.corrosion.http.AccessToken.Scope;
 import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.RequestBodyException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.buffer.DataBuffer;
@@ -16,8 +18,12 @@ import org.springframework.web.util.UriUtils;
 import reactor.core.publisher.Mono;
 
 /** Adapts a request of WebFlux. */
-record WebFluxRequest(ServerHttpRequest request, String basePath, boolean isTrusted, Duration timeout)
-        implements ApiRequest {
+record WebFluxRequest(
+        ServerHttpRequest request,
+        String basePath,
+        boolean isTrusted,
+        @Nullable Set<Scope> granted,
+        Duration timeout) implements ApiRequest {
 
     @Override
     public String method() {

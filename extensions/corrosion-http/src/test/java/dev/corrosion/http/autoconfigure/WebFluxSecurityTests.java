@@ -12,18 +12,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.web.server.ServerHttpSecurity;
 import org.springframework.security.web.server.SecurityWebFilterChain;
+import org.springframework.security.web.server.util.matcher.ServerWebExchangeMatcher.MatchResult;
+import org.springframework.test.web.reactive.server.WebTestClient;
 
 /** Tests the HTTP API in a WebFlux application with Spring Security, which listens on all addresses and has no access tokens. */
 @NullUnmarked
@@ -59,9 +62,34 @@ class WebFluxSecurityTests {
     @EnableAutoConfiguration
     static class WithDefaults {}
 
-    private ConfigurableApplicationContext run(Class<?> type) {
-        SpringApplication application = new SpringApplication(type);
-        application.setWebApplicationType(WebApplicationType.REACTIVE);
+    /** Gives requests without a user a principal, too. */
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Open {
+
+        @Bean
+        static CorrosionSchema schema() {
+            return Application.schema();
+        }
+
+        @Bean
+        SecurityWebFilterChain security(ServerHttpSecurity http) {
+            return http.securityMatcher(
+                            exchange -> exchange.getRequest().getQueryParams().containsKey("unfiltered")
+                                    ? MatchResult.notMatch()
+                                    : MatchResult.match())
+                    .authorizeExchange(exchange -> exchange.anyExchange().permitAll())
+                    .anonymous(Customizer.withDefaults())
+                    .httpBasic(Customizer.withDefaults())
+                    .csrf(ServerHttpSecurity.CsrfSpec::disable)
+                    .build();
+        }
+    }
+
+    private ConfigurableApplicationContext run(Class<?> type, String... properties) {
+        SpringApplicationBuilder application = new SpringApplicationBuilder(type)
+                .web(WebApplicationType.REACTIVE)
+                .properties(properties);
         return application.run(
                 "--server.port=0",
                 "--corrosion.cluster.port=0",
@@ -89,13 +117,67 @@ class WebFluxSecurityTests {
         }
     }
 
+    @Test
+    void chainThatPermitsAllLetsOnlyUsersWrite() throws Exception {
+        try (ConfigurableApplicationContext context = run(Open.class)) {
+            for (String path : List.of("transactions", "transactions?unfiltered", "databases/global/transactions")) {
+                assertThat(write(context, null, path)).as(path).isEqualTo(403);
+            }
+            assertThat(send(null, request("schema/reload", context).PUT(HttpRequest.BodyPublishers.noBody())))
+                    .isEqualTo(403);
+            assertThat(health(context, null)).isEqualTo(200);
+            assertThat(write(context, PASSWORD)).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void tokensDecideIfThereAreAny() throws Exception {
+        String token = "k3J9-0123456789-xQ7";
+        try (ConfigurableApplicationContext context = run(
+                Open.class,
+                "corrosion.http.tokens[0].name=shop",
+                "corrosion.http.tokens[0].token=" + token,
+                "corrosion.http.tokens[0].scopes=application")) {
+            assertThat(health(context, null)).isEqualTo(401);
+            assertThat(send(null, insert(context, "transactions").header("authorization", "Bearer " + token)))
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
+    void localClientsMayWriteUnlessAPageOfAnotherSiteSendsThem() throws Exception {
+        try (ConfigurableApplicationContext context = run(Open.class, "server.address=127.0.0.1")) {
+            assertThat(write(context, null)).isEqualTo(200);
+
+            WebTestClient.bindToApplicationContext(context)
+                    .configureClient()
+                    .responseTimeout(Duration.ofMinutes(2))
+                    .build()
+                    .post()
+                    .uri("/corrosion/v1/transactions")
+                    .header("host", "shop.example.com")
+                    .header("content-type", "application/json")
+                    .bodyValue("[\"DELETE FROM todo\"]")
+                    .exchange()
+                    .expectStatus()
+                    .isForbidden();
+        }
+    }
+
     private static int write(ConfigurableApplicationContext context, String password)
             throws IOException, InterruptedException {
-        return send(
-                password,
-                request("transactions", context)
-                        .header("content-type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofString("[\"INSERT INTO todo (id) VALUES (1)\"]")));
+        return write(context, password, "transactions");
+    }
+
+    private static int write(ConfigurableApplicationContext context, String password, String path)
+            throws IOException, InterruptedException {
+        return send(password, insert(context, path));
+    }
+
+    private static HttpRequest.Builder insert(ConfigurableApplicationContext context, String path) {
+        return request(path, context)
+                .header("content-type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("[\"INSERT INTO todo (id) VALUES (1)\"]"));
     }
 
     private static int health(ConfigurableApplicationContext context, String password)
