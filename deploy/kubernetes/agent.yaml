@@ -2,7 +2,9 @@
 # If your agents have their data in /var/lib/corrosion, read "Agents on Kubernetes" in docs/operating/upgrading.md before you apply this file.
 # Create the secrets once:
 #   kubectl create secret generic corrosion --from-literal=secret="$(openssl rand -base64 32)" \
-#     --from-literal=agent-token="$(openssl rand -base64 32)"
+#     --from-literal=agent-token="$(openssl rand -base64 32)" \
+#     --from-literal=operator-token="$(openssl rand -base64 32)"
+# If your secret has no operator-token yet, read "Tokens of applications" in docs/operating/upgrading.md.
 # Tables of your own are optional:
 #   kubectl create configmap corrosion-schema --from-file=schema/
 # Leads to the agent on the same machine.
@@ -103,6 +105,15 @@ spec:
                   name: corrosion
                   key: agent-token
             - name: CORROSION_HTTP_TOKENS_0_SCOPES
+              value: application      # may not change the tables config and traffic_rules
+            - name: CORROSION_HTTP_TOKENS_1_NAME
+              value: operators
+            - name: CORROSION_HTTP_TOKENS_1_TOKEN
+              valueFrom:
+                secretKeyRef:
+                  name: corrosion
+                  key: operator-token # for the command line and the console; give it to no application
+            - name: CORROSION_HTTP_TOKENS_1_SCOPES
               value: read,write
           ports:
             - name: http

@@ -15,4 +15,7 @@ corrosion:
   #  tokens:
   #    - name: applications
   #      token: ${AGENT_TOKEN}
+  #      scopes: application          # may not change the tables config and traffic_rules
+  #    - name: operators              # for the command line and the console
+  #      token: ${OPERATOR_TOKEN}
   #      scopes: read, write

@@ -135,6 +135,18 @@ class DeploymentFilesTest {
     }
 
     @Test
+    void applicationsGetATokenThatCannotChangeTheConfiguration() {
+        String variables = "spec.template.spec.containers.env.";
+        assertThat(ofAgents(variables + "value"))
+                .containsSubsequence("applications", "application", "operators", "read,write");
+        assertThat(ofAgents(variables + "valueFrom.secretKeyRef.key"))
+                .containsSubsequence("agent-token", "operator-token");
+        assertThat(read("client.yaml").stream()
+                        .flatMap(manifest -> manifest.text(variables + "valueFrom.secretKeyRef.key")))
+                .containsExactly("agent-token");
+    }
+
+    @Test
     void serviceMeshLeavesTheSessionsOfClientsAlone() {
         assertThat(ofAgents("spec.ports.appProtocol")).containsExactly("tcp");
     }
