@@ -8,7 +8,9 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,10 +59,17 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
     /** Annotation that Spring is reading on this thread. */
     private record Reading(Runnable runnable, Consumer<Task> result) {}
 
+    /** The jobs of one instance of a bean. */
+    private record Jobs(JobScheduler scheduler, List<Runnable> cancellations) {}
+
     private final ConfigurableListableBeanFactory beans;
     private final Registrar registrar;
     private final Map<Object, String> beanNames = Collections.synchronizedMap(new IdentityHashMap<>());
-    private final Map<Object, List<Runnable>> cancellations = Collections.synchronizedMap(new IdentityHashMap<>());
+    private final Map<Object, Jobs> jobs = Collections.synchronizedMap(new IdentityHashMap<>());
+
+    /** Scoped beans whose renewal has failed, and is retried. */
+    private final Set<String> failing = ConcurrentHashMap.newKeySet();
+
     private volatile boolean isClosing;
 
     /** Creates a post-processor for the beans of a factory. */
@@ -124,7 +133,15 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
         Registrar.READING.remove();
         beanNames.put(bean, beanName);
         try {
-            return super.postProcessAfterInitialization(bean, beanName);
+            Object result = super.postProcessAfterInitialization(bean, beanName);
+            Jobs ofBean = jobs.get(target(bean));
+            if (ofBean != null && isInRefreshScope(beanName) && !failing.contains(beanName)) {
+                renew(beanName, bean, ofBean.scheduler(), Duration.ZERO);
+            }
+            return result;
+        } catch (RuntimeException e) {
+            cancel(bean, beanName); // Spring does not destroy the bean, whose other methods may be scheduled already
+            throw e;
         } finally {
             beanNames.remove(bean);
             Registrar.READING.set(outer);
@@ -147,10 +164,11 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
         String beanName = Objects.requireNonNull(beanNames.get(bean));
         ScheduledJob job = beans.getBean(CorrosionListenerPostProcessor.class).job(beanName, method);
         JobScheduler scheduler = new JobScheduler(registrar, scheduled.scheduler(), bean, method);
-        List<Runnable> atEnd = cancellations.computeIfAbsent(target(bean), key -> new CopyOnWriteArrayList<>());
+        List<Runnable> atEnd = jobs.computeIfAbsent(
+                        target(bean), key -> new Jobs(scheduler, new CopyOnWriteArrayList<>()))
+                .cancellations();
         if (atEnd.isEmpty() && ScopedProxyUtils.isScopedTarget(beanName)) {
             atEnd.add(() -> super.postProcessBeforeDestruction(bean, beanName));
-            atEnd.add(() -> renew(beanName, scheduler, Duration.ZERO));
         }
         CompletableFuture<JobSchedule> read = new CompletableFuture<>();
         Registrar.READING.set(new Reading(scheduler.task(() -> read.join().run()), task -> {
@@ -175,20 +193,33 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
         return target == null ? bean : target(target);
     }
 
-    /** Creates a bean again that its scope has dropped, as at a refresh. Otherwise its jobs would rest until somebody uses it. */
-    @SuppressWarnings("FutureReturnValueIgnored") // does nothing after a stop
-    private void renew(String beanName, JobScheduler scheduler, Duration delay) {
+    private boolean isInRefreshScope(String beanName) {
+        return beans.containsBeanDefinition(beanName)
+                && "refresh".equals(beans.getBeanDefinition(beanName).getScope());
+    }
+
+    /**
+     * Creates a bean again that its scope has dropped, as at a refresh. Otherwise its jobs would rest until somebody uses it. Also
+     * cancels the jobs of a dropped instance, because the refresh scope never destroys an instance that it drops during its creation.
+     */
+    @SuppressWarnings({"FutureReturnValueIgnored", "ReferenceEquality"}) // the task does nothing after a stop
+    private void renew(String beanName, Object instance, JobScheduler scheduler, Duration delay) {
         if (isClosing) {
             return;
         }
         scheduler.at(scheduler.now().plus(delay), () -> {
             try {
                 if (!isClosing) {
-                    beans.getBean(beanName);
+                    beans.getBean(beanName); // waits for a creation, whose instance may have been dropped meanwhile
+                    if (target(beans.getBean(beanName)) != target(instance)) {
+                        cancel(instance, beanName);
+                    }
+                    failing.remove(beanName);
                 }
             } catch (BeansException e) {
                 log.error("The jobs of bean {} are not scheduled until it can be created again", beanName, e);
-                renew(beanName, scheduler, RENEWAL_RETRY);
+                failing.add(beanName);
+                renew(beanName, instance, scheduler, RENEWAL_RETRY);
             }
         });
     }
@@ -204,7 +235,7 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
 
     @Override
     public boolean requiresDestruction(Object bean) {
-        return super.requiresDestruction(bean) || cancellations.containsKey(bean);
+        return super.requiresDestruction(bean) || jobs.containsKey(bean);
     }
 
     @Override
@@ -215,17 +246,25 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
 
     @Override
     public void postProcessBeforeDestruction(Object bean, String beanName) {
-        super.postProcessBeforeDestruction(bean, beanName);
-        List<Runnable> ofBean = cancellations.remove(target(bean));
-        if (ofBean != null) {
-            ofBean.forEach(Runnable::run);
+        Jobs cancelled = cancel(bean, beanName);
+        if (cancelled != null && ScopedProxyUtils.isScopedTarget(beanName)) {
+            renew(beanName, bean, cancelled.scheduler(), Duration.ZERO);
         }
+    }
+
+    private @Nullable Jobs cancel(Object bean, String beanName) {
+        super.postProcessBeforeDestruction(bean, beanName);
+        Jobs ofBean = jobs.remove(target(bean));
+        if (ofBean != null) {
+            ofBean.cancellations().forEach(Runnable::run);
+        }
+        return ofBean;
     }
 
     @Override
     public void destroy() {
         isClosing = true;
-        List.copyOf(cancellations.values()).forEach(ofBean -> ofBean.forEach(Runnable::run));
+        List.copyOf(jobs.values()).forEach(ofBean -> ofBean.cancellations().forEach(Runnable::run));
         super.destroy();
     }
 

@@ -13,6 +13,7 @@ import dev.corrosion.spring.listener.Delivery;
 import dev.corrosion.spring.listener.OncePerCluster;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -21,6 +22,7 @@ import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.scope.GenericScope;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.KotlinDetector;
 import org.springframework.scheduling.annotation.Async;
@@ -36,10 +38,23 @@ class RefreshedJobTests {
     @Configuration(proxyBeanMethods = false)
     @EnableScheduling
     @EnableAsync
-    static class Scheduling {}
+    static class Scheduling {
+
+        @Bean
+        AtomicBoolean refreshesDuringCreation() {
+            return new AtomicBoolean();
+        }
+    }
 
     @RefreshScope
     static class Report {
+
+        Report(GenericScope scope, AtomicBoolean refreshesDuringCreation) {
+            if (refreshesDuringCreation.getAndSet(false)) {
+                scope.destroy();
+            }
+        }
+
         @CorrosionListener(
                 value = "SELECT id FROM corrosion_members",
                 name = "members",
@@ -74,10 +89,8 @@ class RefreshedJobTests {
                 .run(context -> {
                     Statement failed =
                             Statement.of("SELECT 1 FROM corrosion_failed_deliveries WHERE error LIKE '%no paper'");
-                    // A bean that the listener is creating during a refresh may escape its destruction.
-                    await().until(() ->
-                            context.getBean(Corrosion.class).query(failed).size() == 1);
-                    for (String cron : List.of("0 0 0 29 2 *", "* * * * * *")) {
+                    for (String cron : List.of("0 0 0 29 2 *", "0 0 1 29 2 *", "* * * * * *")) {
+                        context.getBean(AtomicBoolean.class).set(cron.startsWith("0 0 0"));
                         TestPropertyValues.of("cron=" + cron).applyTo(context);
                         context.getBean(GenericScope.class).destroy();
                         await().untilAsserted(() -> assertThat(context.getBean(ScheduledTaskHolder.class)
