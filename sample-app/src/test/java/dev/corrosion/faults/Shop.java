@@ -50,7 +50,7 @@ class Shop {
     @Validated
     static class PriceProperties {
 
-        /** Is told each value that is set, so that none escapes between two reads. Copies of the bean have none. */
+        /** Is told each value that is set, so that none escapes between two reads. */
         private volatile Consumer<Object> observer = value -> {};
 
         private volatile String currency;

@@ -17,7 +17,10 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.Profiles;
 import org.springframework.core.env.StandardEnvironment;
 
-/** Evaluates the keys that steer Spring Boot's loading of files. Spring Boot would apply them to a whole import. */
+/**
+ * Decides which documents and keys of the table apply. It evaluates the keys that steer Spring Boot's loading of files, since Spring Boot
+ * would apply them to a whole import.
+ */
 final class Activation {
 
     private static final ConfigurationPropertyName CONDITIONS = ConfigurationPropertyName.of("spring.config.activate");
@@ -32,12 +35,14 @@ final class Activation {
 
     private final List<String> profiles;
     private final Binder application;
+    private final NodeProperties node;
     private final Log log;
 
     /** @param application binds the properties that the application has without the table */
     Activation(List<String> profiles, Binder application, Log log) {
         this.profiles = profiles;
         this.application = application;
+        this.node = NodeProperties.of(application);
         this.log = log;
     }
 
@@ -66,8 +71,8 @@ final class Activation {
                         CloudPlatform.getActive(new StandardEnvironment()), CloudPlatform.NONE));
     }
 
-    /** Removes the conditions, and warns of keys that have no effect. */
-    MapPropertySource withoutConditions(MapPropertySource source, boolean isDocument) {
+    /** Removes the conditions and the properties of the node, and warns of keys that have no effect. */
+    MapPropertySource usable(MapPropertySource source, boolean isDocument) {
         Map<String, Object> values = new LinkedHashMap<>(source.getSource());
         source.getSource().forEach((key, value) -> {
             ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
@@ -78,6 +83,11 @@ final class Activation {
                             + ": the other rows apply regardless of it."
                             + " Delete it and use the column profile, or import its file again");
                 }
+            } else if (node.contains(name)) {
+                values.remove(key);
+                log.warn("Ignoring " + key + " of " + source.getName()
+                        + ": table config cannot set the properties that open,"
+                        + " secure or connect the node, nor their placeholders. Move it to the application's own file");
             } else if (READ_EARLIER.stream().anyMatch(early -> early.equals(name) || early.isAncestorOf(name))) {
                 log.warn(key + " of " + source.getName()
                         + " has no effect in table config; move it to the application's own file");

@@ -4,19 +4,21 @@ import dev.corrosion.spring.internal.PropertySnapshot;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.bind.Name;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
@@ -26,34 +28,34 @@ final class BeanProperty {
 
     private static final Pattern ACCESSOR = Pattern.compile("(get|is|set)(.+)");
 
+    final String key;
+    private final Class<?> owner;
     private final @Nullable Field field;
-    private final String key;
-    private final List<Method> setters = new ArrayList<>();
     private @Nullable Method getter;
+    private @Nullable Method setter;
 
-    private BeanProperty(Class<?> type, String name) {
-        Field found = ReflectionUtils.findField(type, name);
-        field = found == null || Modifier.isStatic(found.getModifiers()) ? null : found;
-        Name other = found == null ? null : found.getAnnotation(Name.class);
+    private BeanProperty(Class<?> owner, String name) {
+        this.owner = owner;
+        field = ReflectionUtils.findField(owner, name);
+        Name other = field == null ? null : field.getAnnotation(Name.class);
         key = DataObjectPropertyName.toDashedForm(other == null ? name : other.value());
     }
 
     /** Returns the properties of a type that have one of these keys, by their own key. */
     static Map<ConfigurationPropertyName, BeanProperty> having(
             Set<ConfigurationPropertyName> keys, Class<?> type, ConfigurationPropertyName prefix) {
+        Method[] methods = ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS);
+        Arrays.sort(methods, Comparator.comparing(Method::getName).thenComparing(Method::toString));
         Map<String, BeanProperty> all = new TreeMap<>();
-        for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
+        for (Method method : methods) {
             Matcher accessor = ACCESSOR.matcher(method.getName());
             if (accessor.matches()
                     && (method.getModifiers() & (Modifier.PRIVATE | Modifier.PROTECTED | Modifier.STATIC)) == 0
                     && method.getParameterCount() == (accessor.group(1).equals("set") ? 1 : 0)) {
-                BeanProperty property = all.computeIfAbsent(
-                        StringUtils.uncapitalizeAsProperty(accessor.group(2)), name -> new BeanProperty(type, name));
-                if (method.getParameterCount() == 0) {
-                    property.getter = method;
-                } else {
-                    property.setters.add(method);
-                }
+                all.computeIfAbsent(
+                                StringUtils.uncapitalizeAsProperty(accessor.group(2)),
+                                name -> new BeanProperty(type, name))
+                        .add(method);
             }
         }
         Map<ConfigurationPropertyName, BeanProperty> found = new TreeMap<>();
@@ -64,83 +66,71 @@ final class BeanProperty {
         return found;
     }
 
-    /**
-     * Gives a bean the values that its copy has for the changed keys. Each property goes to its new value in one step.
-     *
-     * @param bound what the binder has passed to the copy. A getter may return something else, or be missing
-     */
-    static void transfer(
-            Object copy,
-            Object bean,
-            ConfigurationPropertyName prefix,
-            Set<ConfigurationPropertyName> changed,
-            Map<ConfigurationPropertyName, Object> bound) {
-        if (!replaceContent(copy, bean)) {
-            having(changed, bean.getClass(), prefix).forEach((name, property) -> {
-                Object value = bound.containsKey(name) ? bound.get(name) : property.read(copy);
-                if (!property.set(bean, value) && !property.replaceContainer(copy, bean)) {
-                    Object from = property.read(copy);
-                    Object to = property.read(bean);
-                    if (from != null && to != null && !BeanUtils.isSimpleValueType(to.getClass())) {
-                        transfer(from, to, name, changed, bound);
-                    }
-                }
-            });
+    /** Getters come first, so that of overloaded setters the one with the getter's type is taken. */
+    private void add(Method accessor) {
+        if (accessor.getParameterCount() == 0) {
+            getter = getter == null ? accessor : getter;
+        } else if (setter == null || (getter != null && getter.getReturnType() == accessor.getParameterTypes()[0])) {
+            setter = accessor;
         }
     }
 
-    private boolean set(Object bean, @Nullable Object value) {
-        for (Method setter : setters) {
+    /** Returns the type, with the annotations that decide the conversion, such as {@code @DurationUnit}. */
+    Bindable<Object> bindable() {
+        ResolvableType type = setter == null
+                ? ResolvableType.forMethodReturnType(Objects.requireNonNull(getter), owner)
+                : ResolvableType.forMethodParameter(setter, 0, owner);
+        return Bindable.of(type).withAnnotations(field == null ? null : field.getDeclaredAnnotations());
+    }
+
+    boolean hasSetter() {
+        return setter != null;
+    }
+
+    /** Prefers the field for a simple value, because a getter may compute a fallback from other properties. */
+    @Nullable Object read(Object bean) {
+        Field own = ownField();
+        if (own != null && (getter == null || BeanUtils.isSimpleValueType(own.getType()))) {
+            return ReflectionUtils.getField(own, bean);
+        }
+        return getter == null ? null : invoke(getter, bean);
+    }
+
+    /** Sets the value in one step. A list or map without a setter is replaced too, or readers would see it half filled. */
+    void write(Object bean, @Nullable Object value) {
+        if (setter != null) {
             if (ClassUtils.isAssignableValue(setter.getParameterTypes()[0], value)) {
-                ReflectionUtils.makeAccessible(setter);
-                ReflectionUtils.invokeMethod(setter, bean, new Object[] {value});
-                return true;
+                invoke(setter, bean, value);
+            }
+        } else if (value != null && Containers.isContainer(value)) {
+            Object present = read(bean);
+            if (present != null && (present.getClass() != value.getClass() || !writeField(bean, value))) {
+                Containers.replaceContent(present, value);
             }
         }
-        return false;
     }
 
-    /** Replaces a list or map that has no setter. If its content were replaced, readers would see it half filled. */
-    private boolean replaceContainer(Object copy, Object bean) {
-        Object value = field == null ? null : valueOf(field, copy);
-        if (field == null || !(value instanceof Collection || value instanceof Map)) {
+    /** Bypasses the setter. Returns false if the property has no field that takes the value. */
+    boolean writeField(Object bean, @Nullable Object value) {
+        Field own = ownField();
+        if (own == null || !ClassUtils.isAssignableValue(own.getType(), value)) {
             return false;
         }
-        ReflectionUtils.setField(field, bean, value);
+        ReflectionUtils.setField(own, bean, value);
         return true;
     }
 
-    /** For a list or map that is itself the bean, or has no field of its name. */
-    @SuppressWarnings({"unchecked", "ReferenceEquality"})
-    private static boolean replaceContent(Object copy, Object bean) {
-        if (copy == bean) {
-            return true;
-        } else if (copy instanceof Map<?, ?> from && bean instanceof Map<?, ?> to) {
-            ((Map<Object, Object>) to).putAll(from);
-            to.keySet().retainAll(from.keySet());
-        } else if (copy instanceof List<?> from && bean instanceof List<?> to) {
-            int former = to.size();
-            ((List<Object>) to).addAll(from);
-            to.subList(0, former).clear();
-        } else if (copy instanceof Collection<?> from && bean instanceof Collection<?> to) {
-            ((Collection<Object>) to).addAll(from);
-            to.retainAll(from);
-        } else {
-            return false;
-        }
-        return true;
+    private @Nullable Field ownField() {
+        return field != null
+                        && !Modifier.isStatic(field.getModifiers())
+                        && ClassUtils.isAssignable(bindable().getType().toClass(), field.getType())
+                        && field.trySetAccessible()
+                ? field
+                : null;
     }
 
-    private @Nullable Object read(Object bean) {
-        if (getter == null) {
-            return field == null ? null : valueOf(field, bean);
-        }
-        ReflectionUtils.makeAccessible(getter);
-        return ReflectionUtils.invokeMethod(getter, bean);
-    }
-
-    private static @Nullable Object valueOf(Field field, Object bean) {
-        field.setAccessible(true);
-        return ReflectionUtils.getField(field, bean);
+    private static @Nullable Object invoke(Method method, Object bean, @Nullable Object... arguments) {
+        ReflectionUtils.makeAccessible(method);
+        return ReflectionUtils.invokeMethod(method, bean, arguments);
     }
 }

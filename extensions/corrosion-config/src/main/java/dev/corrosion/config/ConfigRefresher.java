@@ -244,10 +244,10 @@ final class ConfigRefresher implements SmartLifecycle {
             setRejection(null);
             return Optional.of(keys);
         } catch (RuntimeException e) {
-            mustRetry = !(e instanceof Rejection);
             Rejection rejected = e instanceof Rejection known
                     ? known
-                    : Rejection.of(e, changedKeys(rows), " while the sources were loaded, which is retried");
+                    : Rejection.of(e, changedKeys(rows), "").temporary(" while the sources were loaded");
+            mustRetry = rejected.isTemporary;
             log.error(
                     "{}. This instance keeps its configuration, and applies no other change until this is corrected",
                     rejected.getMessage());

@@ -1,19 +1,26 @@
 package dev.corrosion.config;
 
 import dev.corrosion.config.ConfigTable.Entry;
+import dev.corrosion.spring.internal.ConfigurationCheck;
+import dev.corrosion.spring.internal.PropertySnapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
-import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
+import org.springframework.cloud.logging.LoggingRebinder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
 
-/** Gives a running application new rows completely or not at all: loads them aside, tries them on copies, and only then applies them. */
+/**
+ * Gives a running application new rows completely or not at all. It first checks what can be checked without effects. It then applies
+ * the change, and restores the former values if a bean, a listener or a route fails.
+ */
 final class ConfigUpdates {
 
     /** What follows the change of the environment. */
@@ -31,18 +38,20 @@ final class ConfigUpdates {
     private final ApplicationReadyEvent ready;
     private final ConfigurableApplicationContext context;
     private final ConfigurationPropertiesRebinder rebinder;
+    private final ScopedBeans scoped;
 
     ConfigUpdates(ApplicationReadyEvent ready, ConfigurationPropertiesRebinder rebinder) {
         this.ready = ready;
         this.context = ready.getApplicationContext();
         this.rebinder = rebinder;
+        this.scoped = context.getBean(RefreshPostProcessor.class).scopedBeans;
     }
 
     /**
      * Returns the keys that have changed.
      *
      * @param rows all rows by namespace
-     * @throws Rejection if the application is as it was before
+     * @throws Rejection if the application has its former values
      * @throws RuntimeException likewise, if a source other than the table cannot be loaded
      */
     Set<String> apply(Map<String, List<Entry>> rows, Events events) {
@@ -55,35 +64,76 @@ final class ConfigUpdates {
                             document -> new Rejection(List.of(document.key), String.valueOf(document.getMessage())))
                     .orElse(e);
         }
-        ChangeCheck check = new ChangeCheck(context, change.environment, rebinder.getNeverRefreshable());
-        check.run();
-        change.commit();
-        if (events == Events.IF_CHANGED
-                && change.keys.isEmpty()
-                && check.changed().isEmpty()) {
+        Set<ConfigurationPropertyName> changed =
+                new PropertySnapshot(change.environment).changedSince(new PropertySnapshot(context.getEnvironment()));
+        check(change.environment, changed);
+        if (events == Events.IF_CHANGED && change.keys.isEmpty() && changed.isEmpty()) {
+            change.commit();
             return Set.of();
         }
-        try {
-            context.publishEvent(new EnvironmentChangeEvent(context, change.keys));
-            if (events != Events.ENVIRONMENT_ONLY) {
-                context.getBean(RefreshScope.class).refreshAll();
-                check.createScopedBeans();
+        Runnable routeCheck = GatewayRoutes.checkFor(context, changed);
+        boolean withScope = events != Events.ENVIRONMENT_ONLY;
+        scoped.pauseCalls(existing -> {
+            try {
+                change.commit();
+                context.publishEvent(new EnvironmentChangeEvent(context, change.keys));
+                routeCheck.run();
+                if (withScope) {
+                    scoped.recreate(existing, changed);
+                    context.publishEvent(new RefreshScopeRefreshedEvent());
+                }
+            } catch (RuntimeException | LinkageError e) {
+                Rejection rejection = Rejection.of(e, changed.isEmpty() ? change.keys : changed, "");
+                undo(change, existing, changed);
+                throw rejection;
             }
-        } catch (RuntimeException e) {
-            undo(change);
-            throw e instanceof Rejection ? e : Rejection.of(e, new TreeSet<>(change.keys), "");
-        }
+        });
         return change.keys;
     }
 
-    /** Takes each step whatever fails. What remains wrong shows in Spring Cloud's health indicator. */
-    private void undo(StagedChange change) {
+    private void check(ConfigurableEnvironment candidate, Set<ConfigurationPropertyName> changed) {
+        RowValues.check(candidate);
+        require(() -> LogLevels.check(candidate), changed, "");
+        context.getBeanProvider(ConfigurationCheck.class)
+                .forEach(check -> require(() -> check.check(candidate), changed, ""));
+        BeanDefaults defaults = context.getBean(BeanDefaults.class);
+        for (PropertiesBean bean : PropertiesBean.concernedBy(changed, context.getBeanFactory(), defaults)) {
+            Object instance = bean.isExcluded(rebinder.getNeverRefreshable()) ? null : bean.instance();
+            require(
+                    () -> new BeanUpdate(bean, instance, new BeanBinder(context, candidate, bean), defaults),
+                    bean.keys(),
+                    Rejection.inBean(bean.name()));
+        }
+    }
+
+    private static void require(Runnable step, Set<ConfigurationPropertyName> keys, String where) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            throw Rejection.of(e, keys, where);
+        }
+    }
+
+    /**
+     * Takes each step whatever fails. What remains wrong shows in Spring Cloud's health indicator.
+     *
+     * @throws Rejection that is temporary, if a bean fails with the former values too, so that the change may not be the cause
+     */
+    private void undo(StagedChange change, Set<String> existing, Set<ConfigurationPropertyName> changed) {
         change.undo();
         EnvironmentChangeEvent event = new EnvironmentChangeEvent(context, change.keys);
         if (!attempt(() -> context.publishEvent(event), change)) {
-            attempt(() -> rebinder.onApplicationEvent(event), change); // a listener before it may have failed
+            // A listener before these may have failed.
+            attempt(() -> rebinder.onApplicationEvent(event), change);
+            context.getBeanProvider(LoggingRebinder.class).ifUnique(levels -> levels.onApplicationEvent(event));
         }
-        attempt(context.getBean(RefreshScope.class)::refreshAll, change);
+        try {
+            scoped.recreate(existing, changed);
+        } catch (Rejection e) {
+            throw e.temporary(" also with the former values");
+        } finally {
+            attempt(() -> context.publishEvent(new RefreshScopeRefreshedEvent()), change);
+        }
     }
 
     private static boolean attempt(Runnable step, StagedChange change) {

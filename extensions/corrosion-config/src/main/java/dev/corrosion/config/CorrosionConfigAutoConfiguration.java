@@ -48,6 +48,11 @@ public final class CorrosionConfigAutoConfiguration {
         }
 
         @Bean
+        static BeanDefaults corrosionBeanDefaults(ConfigurableApplicationContext context) {
+            return new BeanDefaults(context);
+        }
+
+        @Bean
         ConfigRefresher corrosionConfigRefresher(
                 Corrosion corrosion,
                 ObjectProvider<CorrosionDatabases> databases,

@@ -16,6 +16,7 @@ import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.logging.DeferredLogFactory;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 
 /**
@@ -40,8 +41,11 @@ final class CorrosionConfigDataLoader implements ConfigDataLoader<ConfigImport> 
         resource.source.fillLater(resource.overridden, binder -> read(resource, binder, loaded));
         if (RowsOfRefresh.find(resource.namespace).isEmpty()) {
             // Without a SpringApplication, no post-processor runs.
-            bootstrap.addCloseListener(event -> resource.source.fill(
-                    Binder.get(event.getApplicationContext().getEnvironment())));
+            bootstrap.addCloseListener(event -> {
+                ConfigurableApplicationContext application = event.getApplicationContext();
+                resource.source.fill(Binder.get(application.getEnvironment()));
+                RowValues.check(application.getEnvironment());
+            });
         }
         // The active profiles are determined before the table is read.
         return new ConfigData(
@@ -78,8 +82,11 @@ final class CorrosionConfigDataLoader implements ConfigDataLoader<ConfigImport> 
         if (!context.isRegistered(LoadedConfig.class)) {
             LoadedConfig loaded = new LoadedConfig();
             context.register(LoadedConfig.class, InstanceSupplier.of(loaded));
-            context.addCloseListener(event ->
-                    event.getApplicationContext().getBeanFactory().registerSingleton("corrosionLoadedConfig", loaded));
+            context.addCloseListener(event -> {
+                ConfigurableApplicationContext application = event.getApplicationContext();
+                application.getBeanFactory().registerSingleton("corrosionLoadedConfig", loaded);
+                application.addBeanFactoryPostProcessor(new ExpressionGuard(application.getEnvironment()));
+            });
         }
         return Objects.requireNonNull(context.get(LoadedConfig.class));
     }

@@ -13,6 +13,7 @@ import org.springframework.boot.origin.OriginLookup;
 import org.springframework.boot.origin.PropertySourceOrigin;
 import org.springframework.core.env.CompositePropertySource;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
 
 /**
  * Property source with all rows of one import, present even if there are none. A refresh replaces property sources by
@@ -24,6 +25,12 @@ final class ImportedSource extends CompositePropertySource implements OriginLook
 
     ImportedSource(String name) {
         super(name);
+    }
+
+    /** Goes by the name, since libraries for decryption wrap each property source. */
+    static boolean isFromTable(@Nullable Object source) {
+        return source instanceof PropertySource<?> named
+                && named.getName().startsWith(CorrosionConfigDataLocationResolver.PREFIX);
     }
 
     /** @param reader returns property sources; each overrides those before it */

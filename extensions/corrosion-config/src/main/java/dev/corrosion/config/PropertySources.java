@@ -88,7 +88,7 @@ final class PropertySources {
             Entry first = group.get(0);
             String name = "corrosion:" + namespace + "/" + first.application()
                     + (first.profile().isEmpty() ? "" : "," + first.profile());
-            sources.add(activation.withoutConditions(new MapPropertySource(name, values), false));
+            sources.add(activation.usable(new MapPropertySource(name, values), false));
         }
     }
 
@@ -98,7 +98,7 @@ final class PropertySources {
             return loader(entry).load(name, new ByteArrayResource(bytes(entry), name)).stream()
                     .map(MapPropertySource.class::cast)
                     .filter(activation::applies)
-                    .map(document -> activation.withoutConditions(document, true))
+                    .map(document -> activation.usable(document, true))
                     .toList();
         } catch (IOException | RuntimeException e) {
             throw new MalformedDocumentException(entry, fault(e));

@@ -7,21 +7,26 @@ import org.springframework.cloud.context.properties.ConfigurationPropertiesRebin
 import org.springframework.cloud.context.refresh.ConfigDataContextRefresher;
 import org.springframework.cloud.context.refresh.LegacyContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.cloud.logging.LoggingRebinder;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Replaces Spring Cloud's rebinder and refresher, unless the application has classes of its own for them. */
+/** Replaces Spring Cloud's rebinders and refresher, unless the application has classes of its own for them. */
 final class RefreshPostProcessor implements BeanPostProcessor {
 
+    final ScopedBeans scopedBeans;
     private final ConfigurableApplicationContext context;
 
     RefreshPostProcessor(ConfigurableApplicationContext context) {
         this.context = context;
+        this.scopedBeans = ScopedBeans.install(context.getBeanFactory());
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean.getClass() == ConfigurationPropertiesRebinder.class) {
             return new SelectiveRebinder(context);
+        } else if (bean.getClass() == LoggingRebinder.class) {
+            return new LogLevels(context);
         } else if (bean.getClass() == LegacyContextRefresher.class) {
             return new BootstrapRefresher(context);
         }

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.beans.TypeMismatchException;
@@ -30,19 +31,32 @@ final class Rejection extends CorrosionException {
     private static final int MAX_KEYS = 5;
     private static final int MAX_TEXT = 500;
 
+    /** Classes that say nothing about where a failure belongs. */
+    private static final Pattern GENERAL_CODE =
+            Pattern.compile("(java|jdk|sun|org\\.springframework\\.(beans|boot|context|core|expression|util))\\..*");
+
     /** Names of properties or of a document, separated by commas. */
     final String keys;
 
     final String reason;
 
+    /** Whether the cause may pass without a change of the table, so that the change is tried again. */
+    final boolean isTemporary;
+
     Rejection(Collection<?> keys, String reason) {
-        this(list(keys), shorten(reason));
+        this(list(keys), shorten(reason), false);
     }
 
-    private Rejection(String keys, String reason) {
+    private Rejection(String keys, String reason, boolean isTemporary) {
         super("Rejected the change of " + keys + ": " + reason);
         this.keys = keys;
         this.reason = reason;
+        this.isTemporary = isTemporary;
+    }
+
+    /** @param circumstance words that continue the reason */
+    Rejection temporary(String circumstance) {
+        return new Rejection(keys, reason + circumstance + ", which is retried", true);
     }
 
     /**
@@ -52,6 +66,10 @@ final class Rejection extends CorrosionException {
      * @param where the words that end the reason, such as the name of a bean
      */
     static Rejection of(Throwable failure, Collection<?> suspects, String where) {
+        Optional<Rejection> explained = find(failure, Rejection.class);
+        if (explained.isPresent()) {
+            return explained.get();
+        }
         Optional<BindValidationException> invalid = find(failure, BindValidationException.class);
         if (invalid.isPresent()) {
             ObjectError error =
@@ -79,9 +97,9 @@ final class Rejection extends CorrosionException {
                 .orElseGet(() -> new Rejection(suspects, cause(failure) + where));
     }
 
-    /** Returns whether a bean has failed because a value does not fit, and not for a reason of its own. */
-    static boolean isAboutValue(Throwable failure) {
-        return find(failure, BindException.class).isPresent();
+    /** Of the names that Spring Boot makes of a prefix and a class, the simple name of the class is enough. */
+    static String inBean(String name) {
+        return " (bean '" + name.replaceFirst("^scopedTarget\\.|.*-.*[.$]", "") + "')";
     }
 
     private static String cause(Throwable failure) {
@@ -94,8 +112,9 @@ final class Rejection extends CorrosionException {
                 .map(type -> cannotConvert(type.getTypeName()))
                 .orElseGet(() -> root.getClass().getSimpleName()
                         + Stream.of(root.getStackTrace())
-                                .filter(frame ->
-                                        !frame.getClassName().matches("(java|jdk|sun|org\\.springframework)\\..*"))
+                                .filter(frame -> !GENERAL_CODE
+                                        .matcher(frame.getClassName())
+                                        .matches())
                                 .findFirst()
                                 .map(frame -> " at " + frame)
                                 .orElse(""));

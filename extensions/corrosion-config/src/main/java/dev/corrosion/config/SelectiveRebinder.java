@@ -1,6 +1,7 @@
 package dev.corrosion.config;
 
 import dev.corrosion.spring.internal.PropertySnapshot;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -27,6 +28,7 @@ final class SelectiveRebinder extends ConfigurationPropertiesRebinder {
 
     private final ConfigurableApplicationContext context;
     private final ConfigurableListableBeanFactory beans;
+    private final BeanDefaults defaults;
 
     /** The values that the beans have. */
     private PropertySnapshot bound;
@@ -34,11 +36,15 @@ final class SelectiveRebinder extends ConfigurationPropertiesRebinder {
     /** Keys of an update that has failed, so that some beans have them and others do not. */
     private Set<ConfigurationPropertyName> unfinished = Set.of();
 
+    /** Beans whose update has failed before their initialization ended. They are not destroyed a second time. */
+    private final Set<String> destroyed = new HashSet<>();
+
     SelectiveRebinder(ConfigurableApplicationContext context) {
         super(context.getBean(ConfigurationPropertiesBeans.class));
         setApplicationContext(context);
         this.context = context;
         this.beans = context.getBeanFactory();
+        this.defaults = context.getBean(BeanDefaults.class);
         this.bound = new PropertySnapshot(context.getEnvironment());
     }
 
@@ -58,12 +64,9 @@ final class SelectiveRebinder extends ConfigurationPropertiesRebinder {
         bound = now;
         unfinished = changed;
         getErrors().clear();
-        for (PropertiesBean bean : PropertiesBean.concernedBy(changed, beans)) {
-            Object instance = beans.getSingleton(bean.name());
+        for (PropertiesBean bean : PropertiesBean.concernedBy(changed, beans, defaults)) {
             try {
-                if (instance != null) {
-                    update(bean, BeanCopies.unwrap(instance));
-                }
+                update(bean);
             } catch (Exception e) {
                 getErrors().put(bean.name(), e);
                 throw new BeanCreationException(bean.name(), "Failed to apply changed properties", e);
@@ -72,40 +75,26 @@ final class SelectiveRebinder extends ConfigurationPropertiesRebinder {
         unfinished = Set.of();
     }
 
-    private void update(PropertiesBean bean, Object target) throws Exception {
-        if (bean.isImmutable() && bean.isExcluded(getNeverRefreshable())) {
-            return; // Corrosion's own, whose prefixes overlap. Those of discovery report for themselves.
-        } else if (bean.isImmutable() || bean.isExcluded(getNeverRefreshable())) {
-            logRestart(bean);
+    private void update(PropertiesBean bean) throws Exception {
+        Object target = bean.instance();
+        boolean isExcluded = bean.isExcluded(getNeverRefreshable());
+        if (target == null || (bean.isImmutable() && isExcluded)) {
+            return; // The latter are Corrosion's own, whose prefixes overlap. Those of discovery report for themselves.
+        } else if (bean.isImmutable() || isExcluded) {
+            log.warn(
+                    "Restart this application to apply {} to bean '{}', which cannot be changed",
+                    bean.keys(),
+                    bean.name());
             return;
         }
-        try (BeanCopies copies = new BeanCopies(beans, context.getEnvironment())) {
-            copies.add(bean.name(), false);
-            Object copy;
-            try {
-                copy = copies.get(bean.name());
-            } catch (BeanCreationException e) {
-                if (Rejection.isAboutValue(e)) {
-                    throw e;
-                }
-                log.debug("Binding bean '{}' in place, since it cannot be copied", bean.name());
-                beans.destroyBean(target);
-                beans.initializeBean(target, bean.name());
-                return;
-            }
-            if (!copy.getClass().isInstance(target)) {
-                logRestart(bean); // a wrapper hides it, or the factory method now chooses another class
-                return;
-            }
+        BeanUpdate update =
+                new BeanUpdate(bean, target, new BeanBinder(context, context.getEnvironment(), bean), defaults);
+        if (destroyed.add(bean.name())) {
             beans.destroyBean(target);
-            BeanProperty.transfer(copy, target, bean.prefix(), bean.keys(), copies.bound());
-            initialize(target, bean.name());
         }
-    }
-
-    private static void logRestart(PropertiesBean bean) {
-        log.warn(
-                "Restart this application to apply {} to bean '{}', which cannot be changed", bean.keys(), bean.name());
+        update.apply(target);
+        initialize(target, bean.name());
+        destroyed.remove(bean.name());
     }
 
     /** Initializes a bean as its factory does, but without binding, which would clear its lists before it fills them. */

@@ -15,6 +15,7 @@ import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
 
 /** The configuration as Spring Cloud loads it again, in an environment that the application does not see until it is committed. */
 final class StagedChange {
@@ -43,8 +44,18 @@ final class StagedChange {
                     .ifAvailable(bootstrap -> stage.getBeanFactory().registerSingleton("bootstrapContext", bootstrap));
             stage.refresh();
             // Also with spring-cloud-starter-bootstrap, whose refresher does not load imports.
-            ConfigDataContextRefresher loader = new ConfigDataContextRefresher(
-                    stage, context.getBean(RefreshScope.class), context.getBean(RefreshProperties.class));
+            ConfigDataContextRefresher loader =
+                    new ConfigDataContextRefresher(
+                            stage, context.getBean(RefreshScope.class), context.getBean(RefreshProperties.class)) {
+
+                        /** Post-processors expect Spring Boot's conversion, which takes {@code jdk} for the constant {@code JDK}. */
+                        @Override
+                        protected StandardEnvironment copyEnvironment(ConfigurableEnvironment source) {
+                            StandardEnvironment copy = super.copyEnvironment(source);
+                            copy.setConversionService(source.getConversionService());
+                            return copy;
+                        }
+                    };
             loader.onApplicationEvent(
                     new ContextRefreshedWithApplicationEvent(ready.getSpringApplication(), ready.getArgs(), stage));
             keys = loader.refreshEnvironment();

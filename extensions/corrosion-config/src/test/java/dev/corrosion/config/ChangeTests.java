@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -76,17 +77,6 @@ class ChangeTests {
         await().until(() -> events.refreshes.get() > before);
     }
 
-    private List<String> rejections() {
-        return fleet.peer.query(Statement.of("SELECT keys || ': ' || reason FROM config_rejections")).stream()
-                .map(row -> String.valueOf(row.get(0)))
-                .toList();
-    }
-
-    private void awaitRejection(String start) {
-        await().untilAsserted(() ->
-                assertThat(rejections()).singleElement().asString().startsWith(start));
-    }
-
     private void assertHealthy() {
         assertThat(app.getBean(ConfigurationPropertiesRebinder.class).getErrors())
                 .isEmpty();
@@ -112,7 +102,7 @@ class ChangeTests {
         fleet.set("shop.currency=USD", "shop.limit=2O", "shop.note=new");
         await().until(() -> output.getAll().contains("shop.limit"));
         assertThat(shop).hasToString("EUR 10 old");
-        awaitRejection("shop.limit: the value cannot be converted to int");
+        fleet.awaitRejection("shop.limit: the value cannot be converted to int");
         assertThat(events.keys).isEmpty();
 
         fleet.set("unrelated=x");
@@ -123,12 +113,12 @@ class ChangeTests {
 
         apply("shop.limit=20");
         assertThat(shop).hasToString("USD 20 new");
-        await().until(() -> rejections().isEmpty() && app.getEnvironment().containsProperty("unrelated"));
+        await().until(() -> fleet.rejections().isEmpty() && app.getEnvironment().containsProperty("unrelated"));
 
         fleet.set("shop.limit=many");
-        awaitRejection("shop.limit");
+        fleet.awaitRejection("shop.limit");
         app.close();
-        await().until(() -> rejections().isEmpty());
+        await().until(() -> fleet.rejections().isEmpty());
     }
 
     @Test
@@ -145,7 +135,7 @@ class ChangeTests {
     }
 
     @Test
-    void eachKindOfMistakeIsFoundBeforeAnythingChangesAndNoValueIsShown(CapturedOutput output) {
+    void eachKindOfMistakeIsRejectedAndNoValueIsShown(CapturedOutput output) {
         run();
         Map<String, String> mistakes = new LinkedHashMap<>();
         mistakes.put("shop.limit=${hunter2}", "shop.limit: ");
@@ -164,15 +154,17 @@ class ChangeTests {
         mistakes.put("logging.level.com.example=hunter2", "logging.level.com.example: ");
         mistakes.forEach((mistake, rejection) -> {
             fleet.set(mistake);
-            awaitRejection(rejection);
-            assertThat(rejections().toString()).doesNotContain("hunter2");
+            fleet.awaitRejection(rejection);
+            assertThat(fleet.rejections().toString()).doesNotContain("hunter2");
             fleet.set(mistake.split("=", 2)[0], "shop.limit=10", "shop.note=old");
-            await().until(() -> rejections().isEmpty());
+            await().until(() -> fleet.rejections().isEmpty());
         });
         fleet.peer.write(
                 Statement.of("INSERT INTO config (key, format, value) VALUES ('a.yml', 'yaml', 'a: [hunter2')"));
-        awaitRejection("a.yml: ");
-        assertThat(events.keys).isEmpty();
+        fleet.awaitRejection("a.yml: ");
+        // Only these mistakes need code of the application to be found.
+        assertThat(events.keys).flatMap(keys -> keys).containsOnly("shop.note", "client.timeout", "client.url");
+        assertThat(app.getBean(Shop.class)).hasToString("EUR 10 old");
         assertThat(app.getBean(Client.class).timeout()).isEqualTo(1);
         assertHealthy();
         assertThat(output).doesNotContain("hunter2");
@@ -182,19 +174,19 @@ class ChangeTests {
     void changeThatFailsOnlyWhenItIsAppliedIsUndone() {
         run();
         fleet.set("shop.limit=20", "refused=x");
-        awaitRejection("refused, shop.limit: ");
+        fleet.awaitRejection("refused, shop.limit: ");
         assertThat(app.getBean(Shop.class)).hasToString("EUR 10 old");
         assertThat(app.getEnvironment().getProperty("refused")).isNull();
 
-        // No second instance can be created, so a copy shows nothing.
+        // Only one instance can exist at a time.
         fleet.set("refused", "exclusive.size=-1");
-        awaitRejection("exclusive.size: ");
+        fleet.awaitRejection("exclusive.size, shop.limit: ");
         assertThat(app.getBean(Shop.class)).hasToString("EUR 10 old");
         assertThat(app.getBean(Exclusive.class).size()).isZero();
         assertHealthy();
 
         fleet.set("exclusive.size=2");
-        await().until(() -> rejections().isEmpty());
+        await().until(() -> fleet.rejections().isEmpty());
         assertThat(app.getBean(Exclusive.class).size()).isEqualTo(2);
     }
 
@@ -216,7 +208,8 @@ class ChangeTests {
         assertThat(app.getBean(Store.class).getUrl()).isEqualTo("jdbc:sqlite:first");
         apply("store.login-timeout=7");
         assertThat(app.getBean(Wrapping.class).store.getLoginTimeout()).isEqualTo(1);
-        assertThat(BeanCopies.unwrap(app.getBean(Store.class))).isSameAs(app.getBean(Wrapping.class).store);
+        assertThat(AopProxyUtils.getSingletonTarget(app.getBean(Store.class)))
+                .isSameAs(app.getBean(Wrapping.class).store);
         assertHealthy();
     }
 

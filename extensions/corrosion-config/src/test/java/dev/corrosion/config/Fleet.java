@@ -1,5 +1,6 @@
 package dev.corrosion.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
@@ -13,6 +14,7 @@ import dev.corrosion.http.server.HttpServerOptions;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -29,9 +31,12 @@ final class Fleet implements AutoCloseable {
     private final Deque<Runnable> closers = new ArrayDeque<>();
 
     Fleet(Path directory, String schema) {
+        this(directory, schema, CorrosionOptions.builder());
+    }
+
+    Fleet(Path directory, String schema, CorrosionOptions.Builder options) {
         this.directory = directory;
-        peer = Corrosion.open(CorrosionOptions.builder()
-                .database(directory.resolve("peer.db"))
+        peer = Corrosion.open(options.database(directory.resolve("peer.db"))
                 .schema(schema)
                 .host("127.0.0.1")
                 .port(0)
@@ -59,6 +64,17 @@ final class Fleet implements AutoCloseable {
             NodeStatus.Versions own = node.status().versions().get(node.actorId());
             return (own == null ? 0 : own.head()) >= version;
         });
+    }
+
+    List<String> rejections() {
+        return peer.query(Statement.of("SELECT keys || ': ' || reason FROM config_rejections")).stream()
+                .map(row -> String.valueOf(row.get(0)))
+                .toList();
+    }
+
+    void awaitRejection(String start) {
+        await().untilAsserted(() ->
+                assertThat(rejections()).singleElement().asString().startsWith(start));
     }
 
     /** Returns the argument that makes the peer the agent of an application. */
