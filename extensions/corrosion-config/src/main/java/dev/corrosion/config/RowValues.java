@@ -20,7 +20,7 @@ final class RowValues {
     private RowValues() {}
 
     static boolean allowsExpressions(Environment environment) {
-        return Binder.get(environment).bind(ALLOW_EXPRESSIONS, Boolean.class).orElse(false);
+        return Binder.get(environment).bind(ALLOW_EXPRESSIONS, Boolean.class).orElseGet(() -> false);
     }
 
     /**

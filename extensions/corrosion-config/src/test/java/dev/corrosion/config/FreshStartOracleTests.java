@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -88,7 +89,7 @@ class FreshStartOracleTests {
                 rows.put("step", String.valueOf(step));
                 for (int i = random.nextInt(3); i >= 0; i--) {
                     String key = List.copyOf(values.keySet()).get(random.nextInt(values.size()));
-                    List<String> its = values.get(key);
+                    List<String> its = Objects.requireNonNull(values.get(key));
                     int choice = random.nextInt(its.size() + 1);
                     rows.compute(key, (same, old) -> choice == its.size() ? null : its.get(choice));
                 }
