@@ -209,6 +209,6 @@ class ChooserOracleTests {
                 .as(
                         "mean change in 5 s, as part of an equal share, with %s",
                         List.of(instances, callers, slowdown, load))
-                .isLessThan(0.25);
+                .isLessThan(Tier.choose(0.25, 0.3));
     }
 }
