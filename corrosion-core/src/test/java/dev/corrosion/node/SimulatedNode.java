@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
@@ -204,7 +205,21 @@ public final class SimulatedNode {
 
         @Override
         public Runnable every(String name, Duration interval, Runnable task) {
-            return () -> {}; // periodic checks of real threads have no purpose here
+            AtomicBoolean stopped = new AtomicBoolean();
+            // Only the probe shows an idle node that its disk has room again. Other tasks watch real threads or files.
+            if (name.equals("disk")) {
+                repeat(interval, task, stopped);
+            }
+            return () -> stopped.set(true);
+        }
+
+        private void repeat(Duration interval, Runnable task, AtomicBoolean stopped) {
+            machine.schedule(interval, () -> {
+                if (!stopped.get()) {
+                    task.run();
+                    repeat(interval, task, stopped);
+                }
+            });
         }
 
         @Override
