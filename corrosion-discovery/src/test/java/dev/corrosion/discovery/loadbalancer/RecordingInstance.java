@@ -53,6 +53,8 @@ final class RecordingInstance implements Closeable {
     private final int deadPort;
     private final List<Closeable> open = new CopyOnWriteArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
+    private final CountDownLatch stoppedListening = new CountDownLatch(1);
+    private ServerSocket server;
 
     RecordingInstance(Script script, boolean faulty, SSLContext tls, int deadPort) throws IOException {
         this.script = script;
@@ -63,12 +65,18 @@ final class RecordingInstance implements Closeable {
             port = keep(Backend.refusing()).getLocalPort();
             return;
         }
-        ServerSocket server = keep(new ServerSocket(0, has(Fault.NO_SYN_ACK) ? 1 : 50, LOOPBACK));
+        server = keep(new ServerSocket(0, has(Fault.NO_SYN_ACK) ? 1 : 50, LOOPBACK));
         port = server.getLocalPort();
         if (has(Fault.NO_SYN_ACK)) {
             fillBacklog();
         } else {
-            inBackground(() -> accept(server));
+            inBackground(() -> {
+                try {
+                    accept();
+                } finally {
+                    stoppedListening.countDown();
+                }
+            });
         }
     }
 
@@ -108,7 +116,7 @@ final class RecordingInstance implements Closeable {
         thread.start();
     }
 
-    private void accept(ServerSocket server) throws IOException {
+    private void accept() throws IOException {
         while (true) {
             Socket socket = keep(server.accept());
             inBackground(() -> {
@@ -148,9 +156,7 @@ final class RecordingInstance implements Closeable {
     /** Takes the time of the request, and returns whether there is an answer. */
     private boolean works(Received request) throws IOException, InterruptedException {
         if (script.fault() == Fault.DIES_FROM_REQUEST && script.isMarked(request.call())) {
-            close();
-            keep(new Socket()).setReuseAddress(true); // nobody else may get the port
-            ((Socket) open.get(open.size() - 1)).bind(new InetSocketAddress(LOOPBACK, port));
+            die();
             return false;
         } else if (has(Fault.NO_ANSWER)) {
             closed.await();
@@ -160,6 +166,19 @@ final class RecordingInstance implements Closeable {
             return !closed.await(HEALTHY_BESIDE_FAST.toMillis(), TimeUnit.MILLISECONDS);
         }
         return !has(Fault.RESET_AFTER_REQUEST);
+    }
+
+    /**
+     * Stops listening before it closes the connections, as the end of a process does. A closed server socket still takes
+     * connections until its thread has left accept(), so a client's own retry could reach the dead instance.
+     */
+    private void die() throws IOException, InterruptedException {
+        server.close();
+        stoppedListening.await();
+        close();
+        Socket placeholder = keep(new Socket()); // nobody else may get the port
+        placeholder.setReuseAddress(true);
+        placeholder.bind(new InetSocketAddress(LOOPBACK, port));
     }
 
     private String answer(Received request) throws GeneralSecurityException {
