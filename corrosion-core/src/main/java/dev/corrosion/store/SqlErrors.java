@@ -18,6 +18,8 @@ public final class SqlErrors {
     public static final int CONSTRAINT = 19;
     public static final int MISMATCH = 20;
     private static final int GENERIC = 1;
+    private static final int LOCKED = 6;
+    private static final int MISUSE = 21;
     private static final int NO_MEMORY_LEFT = 7;
     static final int READ_ONLY = 8;
     static final int IO_ERROR = 10;
@@ -91,6 +93,10 @@ public final class SqlErrors {
         return code == CONSTRAINT || code == MISMATCH || code == TOO_BIG || code == GENERIC;
     }
 
+    /** Returns whether SQLite has refused a statement, whatever the state of the disk and the memory. */
+    public static boolean isCausedByStatement(SQLException e) {
+        return isCausedByRow(e) || code(e) == LOCKED || code(e) == MISUSE;
+    }
     /** Returns the message of SQLite. */
     public static String reason(SQLException e) {
         return SqliteMessages.reason(e);

@@ -185,7 +185,7 @@ public final class SimulatedNode {
 
         @Override
         public EventLoop newLoop(Transport transport) {
-            return new Loop(machine, machine.newThread());
+            return new Loop(machine, machine.newThread(), incidents);
         }
 
         @Override
@@ -253,10 +253,12 @@ public final class SimulatedNode {
 
         private final Machine machine;
         private final Executor thread;
+        private final Incidents incidents;
         private final ThreadActivity occupation = new ThreadActivity();
         private boolean closed;
 
-        Loop(Machine machine, Executor thread) {
+        Loop(Machine machine, Executor thread, Incidents incidents) {
+            this.incidents = incidents;
             this.machine = machine;
             this.thread = thread;
         }
@@ -273,8 +275,18 @@ public final class SimulatedNode {
                     occupation.begin();
                     task.run();
                     occupation.end();
+                    requireNoUnplannedFailure();
                 }
             });
+        }
+
+        /** The node would go on by another way, so no other check would notice. */
+        private void requireNoUnplannedFailure() {
+            for (String incident : incidents.warnings()) {
+                if (incident.contains("failed to install a snapshot")) {
+                    throw new IllegalStateException(incident);
+                }
+            }
         }
 
         @Override

@@ -1,5 +1,6 @@
 package dev.corrosion.node.antientropy;
 
+import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.Replication;
@@ -9,7 +10,9 @@ import dev.corrosion.node.snapshot.LocalChangesTransfer;
 import dev.corrosion.node.snapshot.SnapshotInstall;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.schema.ClusterTables;
+import dev.corrosion.store.SqlErrors;
 import dev.corrosion.subscription.Subscriptions;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -45,7 +48,34 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
     }
 
     CompletableFuture<LocalChangesTransfer.Result> install(Path snapshot) {
-        return SnapshotInstall.run(snapshot, context, tombstones, leftOut, this);
+        CompletableFuture<LocalChangesTransfer.Result> installed;
+        try {
+            installed = SnapshotInstall.run(snapshot, context, tombstones, leftOut, this);
+        } catch (RuntimeException e) {
+            installed = CompletableFuture.failedFuture(e);
+        }
+        return installed.whenComplete((done, failure) -> {
+            if (failure != null && isUnplanned(failure)) {
+                context.host()
+                        .incidents()
+                        .report(
+                                "snapshot",
+                                "this node failed to install a snapshot, and fetches versions or tries again: "
+                                        + failure);
+            }
+        });
+    }
+
+    /** A refusal, a stop and a failing disk are planned for, and are shown elsewhere if they last. */
+    private static boolean isUnplanned(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SQLException sql) {
+                return SqlErrors.isCausedByStatement(sql);
+            } else if (cause.getCause() == null) {
+                return !(cause instanceof CorrosionException || cause instanceof IOException);
+            }
+        }
+        return false;
     }
 
     @Override
