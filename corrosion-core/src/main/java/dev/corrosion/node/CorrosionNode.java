@@ -286,6 +286,16 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
         }
 
         @Override
+        public void copyFound() {
+            parts.identity().giveUp();
+        }
+
+        @Override
+        public boolean isCopy() {
+            return parts.identity().isGivenUp();
+        }
+
+        @Override
         public void stuck(String reason) {
             replication.writer().refuse(reason);
         }

@@ -59,6 +59,9 @@ final class IdentityRenewal implements MemberRuns.Listener {
         this.members = members;
     }
 
+    boolean isGivenUp() {
+        return givenUp;
+    }
     /** Returns why writes are refused, if they are. */
     Optional<String> refusal() {
         return givenUp && !willReopen ? Optional.of(REFUSAL) : Optional.empty();

@@ -98,6 +98,7 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
         long number = PlainSql.number(connection, "SELECT id FROM __corrosion_actor WHERE actor = ?", actor.bytes());
         InternalTables.putMeta(connection, SELF, number);
         InternalTables.putMeta(connection, VERSION, 0);
+        UncomparedRuns.forget(connection);
         return previous;
     }
 

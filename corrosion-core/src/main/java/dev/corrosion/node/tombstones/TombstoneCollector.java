@@ -1,6 +1,7 @@
 package dev.corrosion.node.tombstones;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.crdt.replica.Tombstones.Epoch;
@@ -87,6 +88,11 @@ public final class TombstoneCollector {
 
         /** Returns whether this node is current, which a part of a divided cluster without the majority is not (G1). */
         boolean isCurrent();
+        /** A peer has collected a tombstone of this actor that this database has never sent, so it is an older copy (V8). */
+        void copyFound();
+
+        /** Returns whether this node is known to be a copy. Its ledger then lists versions whose content it may lack. */
+        boolean isCopy();
 
         /** The database could not be replaced: writes must be refused from now on, with this reason. */
         void stuck(String reason);
@@ -120,8 +126,10 @@ public final class TombstoneCollector {
     private final AtomicBoolean collecting = new AtomicBoolean();
     private final AtomicBoolean catchingUp = new AtomicBoolean();
     private final AtomicBoolean servedStored = new AtomicBoolean();
+    private final AtomicBoolean comparedStored = new AtomicBoolean();
     private final AtomicInteger earlyCopies = new AtomicInteger();
     private final AtomicInteger failedCopies = new AtomicInteger();
+    private volatile boolean hasCompared;
     private volatile long failedAt;
 
     /** When this node started, or a peer that is ahead of it has last shown all versions below its horizon. */
@@ -231,6 +239,9 @@ public final class TombstoneCollector {
     @SuppressWarnings("FutureReturnValueIgnored") // the peer asks again, whether this succeeds or not
     public @Nullable HorizonMismatch asked(ActorId peer, Map<ActorId, ActorVersions> holds, Horizon theirs) {
         Horizon horizon = rule.horizon();
+        if (!mayJudge(theirs)) {
+            return new HorizonMismatch(horizon, true);
+        }
         TombstoneRule.Relation relation = rule.asked(peer, holds, theirs, ledger.snapshot(), members());
         note(peer, relation, theirs);
         switch (relation) {
@@ -252,6 +263,40 @@ public final class TombstoneCollector {
         throw new IllegalStateException(relation.toString());
     }
 
+    /**
+     * Returns whether the ledger tells if this node has passed a horizon. That of an older copy does not: it lists the numbers of the
+     * deletions that it has missed, since it has skipped them or used them again. Such a node must first take a new identity.
+     */
+    private boolean mayJudge(Horizon theirs) {
+        OwnActor own = replica.own();
+        long collected = theirs.versions().getOrDefault(own.id(), 0L);
+        if (collected > rule.horizon().versions().getOrDefault(own.id(), 0L)) {
+            if (collected > own.version()
+                    || own.isSkipped(collected)
+                    || (!hasCompared && collected > own.lastShared())) {
+                listener().copyFound();
+            }
+            if (listener().isCopy()) {
+                return false;
+            }
+        }
+        compared();
+        return true;
+    }
+
+    /** Records a comparison with a peer, after which that may have any version of this node. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the next comparison tries again
+    public void compared() {
+        hasCompared = true;
+        if (comparedStored.compareAndSet(false, true)) {
+            database.writeInternal(connection -> {
+                        replica.own().compared(connection);
+                        return true;
+                    })
+                    .whenComplete((done, failure) -> comparedStored.set(failure == null));
+        }
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored") // the next request tries again
     private void served() {
         rule.served();
@@ -266,6 +311,9 @@ public final class TombstoneCollector {
 
     /** Handles such a reply. Completes with whether the horizon has moved, so that the peer should be asked again. */
     public CompletableFuture<Boolean> answered(ActorId peer, HorizonMismatch answer) {
+        if (!mayJudge(answer.horizon())) {
+            return CompletableFuture.completedFuture(false);
+        }
         TombstoneRule.Relation relation = rule.answered(answer.horizon(), answer.behind(), ledger.snapshot());
         note(peer, relation, answer.horizon());
         return relation == TombstoneRule.Relation.TO_BE_ALIGNED || relation == TombstoneRule.Relation.PEER_BEHIND
