@@ -7,6 +7,7 @@ import dev.corrosion.NodeActivity.Queue;
 import dev.corrosion.SyncState;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.store.DatabaseLoad;
+import dev.corrosion.store.SqlErrors;
 import dev.corrosion.subscription.SubscriptionLoad;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,6 +85,7 @@ final class ActivityReport {
         parts.context()
                 .database()
                 .writerFailure()
+                .filter(failure -> !SqlErrors.isDamaged(failure)) // the state of the node has the remedy
                 .ifPresentOrElse(
                         failure -> database.add(
                                 "nothing can be written until the application is restarted: the writer thread ended with "

@@ -32,8 +32,10 @@ import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.jdbc.DataSources;
 import dev.corrosion.node.antientropy.AntiEntropy;
-import dev.corrosion.node.antientropy.SyncProgress;
 import dev.corrosion.node.antientropy.SyncServer;
+import dev.corrosion.node.damage.DamageWatch;
+import dev.corrosion.node.damage.Healing;
+import dev.corrosion.node.damage.StartCheck;
 import dev.corrosion.node.members.MemberStore;
 import dev.corrosion.node.members.Membership;
 import dev.corrosion.node.members.SeedResolver;
@@ -123,10 +125,14 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
         ClusterBinding binding = ClusterBinding.of(options, () -> ClusterTransport.seeds(options));
         SeedResolver seeds = new SeedResolver(options.cluster().bootstrap(), registry, host.newExecutor("seeds", 1, 1));
         Replica replica = new Replica(host::newActorId, options.keepIdentity());
+        StartCheck check = StartCheck.run(
+                options.database(),
+                registry != null || !options.cluster().bootstrap().isEmpty(),
+                host.incidents());
         Database database = host.openDatabase(options, replica);
         try {
-            StartupState state = Futures.join(database.writeInternal(
-                    connection -> StartupState.load(connection, replica, options, host.clock(), seeds.listsHolders())));
+            StartupState state = Futures.join(database.writeInternal(connection ->
+                    StartupState.load(connection, replica, options, host.clock(), seeds.listsHolders(), check)));
             Transport transport =
                     host.openTransport(options, binding, replica.own().id());
             try {
@@ -200,8 +206,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
                 guard,
                 bandwidth,
                 policy,
-                new SyncProgress(
-                        context, membership, replication.applier(), state.start(context.self()), state.memory()),
+                state.progress(context, membership, replication.applier()),
                 readers);
         this.verifier = new Verifier(context, readers, membership, tombstones, subscriptions, guard);
         this.security = new NodeSecurity(context, membership::ban);
@@ -233,7 +238,9 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
                 new Backups(context.database(), context.counters(), context.clock()),
                 clocks,
                 new RowExpiry(context, clocks, antiEntropy, replication.writer(), readers),
-                new IdentityRenewal(context, replication.writer(), membership));
+                new IdentityRenewal(context, replication.writer(), membership),
+                new DamageWatch(context, membership, antiEntropy.progress()),
+                new Healing(context, antiEntropy, tombstones, this::carriedOver));
         this.operations = new NodeOperations(
                 parts,
                 new TableStatistics(context, tombstones::horizon, readers),
@@ -241,15 +248,23 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
                 policy.isNever() ? null : antiEntropy::replaceDatabase);
     }
 
+    private void carriedOver(long version) {
+        subscriptions.changed(
+                context.replica().tables().stream().map(ReplicatedTable::name).collect(Collectors.toSet()));
+        replication.publish(version, null);
+    }
+
     private void start(StartupState state) {
+        parts.healing().start(state.healing());
         replication.start(antiEntropy, parts.identity()::giveUp);
         membership.reportCopiesTo(parts.identity());
-        parts.tombstones().start(new TombstoneListener());
+        parts.tombstones().start(new TombstoneListener(parts));
         context.transport().start(new PeerMessageRouter(parts));
         security.start();
         membership.start(state.members());
         antiEntropy.start();
         verifier.start();
+        parts.damage().start();
         if (state.unfinished() != null) {
             parts.identity().complete(state.unfinished(), () -> syncState().isCurrent());
         }
@@ -272,45 +287,6 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
         parts.expiry().schemaChanged();
     }
 
-    /** Carries out the decisions of the tombstone collection. */
-    private final class TombstoneListener implements TombstoneCollector.Listener {
-
-        @Override
-        public CompletableFuture<Boolean> behind(ActorId peer) {
-            return antiEntropy.replaceDatabase(peer);
-        }
-
-        @Override
-        public boolean isCurrent() {
-            return syncState().isCurrent();
-        }
-
-        @Override
-        public void copyFound() {
-            parts.identity().giveUp();
-        }
-
-        @Override
-        public boolean isCopy() {
-            return parts.identity().isGivenUp();
-        }
-
-        @Override
-        public void stuck(String reason) {
-            replication.writer().refuse(reason);
-        }
-
-        @Override
-        public void recovered(String reason) {
-            replication.writer().stopRefusing(reason);
-        }
-
-        @Override
-        public void recorded(long version) {
-            replication.publish(version, null);
-        }
-    }
-
     @Override
     public ActorId actorId() {
         return context.self();
@@ -319,6 +295,9 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
     @Override
     public void whenRenewalIsDue(Runnable reopen) {
         parts.identity().whenDue(reopen);
+        if (!parts.identity().isNamed()) { // healing takes a new ID too
+            parts.damage().whenReopeningHelps(reopen);
+        }
     }
 
     @Override
@@ -569,6 +548,8 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
         stalls.close();
         security.close();
         disk.close();
+        parts.damage().close();
+        parts.healing().close();
         seeds.close();
         antiEntropy.stop();
         readers.shutdownNow();

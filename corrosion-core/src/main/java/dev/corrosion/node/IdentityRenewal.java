@@ -83,7 +83,7 @@ final class IdentityRenewal implements MemberRuns.Listener {
     }
 
     /** Returns whether the configuration depends on this actor ID, so that only an operator may change it. */
-    private boolean isNamed() {
+    boolean isNamed() {
         CorrosionOptions options = context.options();
         ActorId self = context.self();
         return options.keepIdentity()

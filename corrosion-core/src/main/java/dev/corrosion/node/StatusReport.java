@@ -1,6 +1,7 @@
 package dev.corrosion.node;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.crdt.ReplicatedTable;
@@ -10,6 +11,8 @@ import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.ReadTask;
+import dev.corrosion.store.SqlErrors;
 import dev.corrosion.store.SqliteVersion;
 import dev.corrosion.store.Statements;
 import java.time.Duration;
@@ -36,8 +39,8 @@ final class StatusReport {
 
     static NodeStatus of(NodeParts parts) {
         Database database = parts.context().database();
-        Map<ActorId, NodeStatus.Versions> versions =
-                versions(database, parts.context().ledger());
+        Map<ActorId, NodeStatus.Versions> versions = versions(
+                read(database, PartialVersions::list, Map.of()), parts.context().ledger());
         NodeActivity activity = ActivityReport.of(parts);
         return new NodeStatus(
                 parts.context().self(),
@@ -64,8 +67,20 @@ final class StatusReport {
                 Objects.requireNonNull(Software.current().version()));
     }
 
-    private static Map<ActorId, NodeStatus.Versions> versions(Database database, Ledger ledger) {
-        Map<ActorId, SortedMap<Long, Long>> partial = database.read(PartialVersions::list);
+    /** The status must be there to tell of damage, which such a failure makes known. */
+    private static <T> T read(Database database, ReadTask<T> task, T ifDamaged) {
+        try {
+            return database.read(task);
+        } catch (CorrosionException e) {
+            if (SqlErrors.isDamaged(e)) {
+                return ifDamaged;
+            }
+            throw e;
+        }
+    }
+
+    private static Map<ActorId, NodeStatus.Versions> versions(
+            Map<ActorId, SortedMap<Long, Long>> partial, Ledger ledger) {
         Map<ActorId, NodeStatus.Versions> versions = new TreeMap<>();
         ledger.snapshot()
                 .forEach((actor, held) ->
@@ -99,7 +114,7 @@ final class StatusReport {
                         + ": it is requested again, but no connected member has the rest")));
         warnings.addAll(parts.antiEntropy().tables().conflicts());
 
-        warnings.addAll(parts.context().database().read(SqliteVersion::warnings));
+        warnings.addAll(read(parts.context().database(), SqliteVersion::warnings, List.of()));
         warnings.addAll(parts.verifier().warnings());
         warnings.addAll(parts.stalls().stalled());
         warnings.addAll(parts.context().host().incidents().warnings());
@@ -111,12 +126,13 @@ final class StatusReport {
         warnings.addAll(parts.expiry().warnings());
         warnings.addAll(parts.backups().warnings());
         warnings.addAll(parts.antiEntropy().leftOut().warnings());
+        warnings.addAll(parts.healing().warnings());
         List<String> tables = parts.context().replica().tables().stream()
                 .map(ReplicatedTable::name)
                 .toList();
         for (ReservedTables owner : ReservedTables.ALL) {
-            warnings.addAll(
-                    owner.warnings(tables, sql -> parts.context().database().read(c -> Statements.query(c, sql))));
+            warnings.addAll(owner.warnings(
+                    tables, sql -> read(parts.context().database(), c -> Statements.query(c, sql), List.of())));
         }
         return warnings;
     }

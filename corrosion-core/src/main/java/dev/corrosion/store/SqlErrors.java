@@ -97,6 +97,10 @@ public final class SqlErrors {
     public static boolean isCausedByStatement(SQLException e) {
         return isCausedByRow(e) || code(e) == LOCKED || code(e) == MISUSE;
     }
+    /** Returns whether reading a damaged file has failed for what it contains or lacks, so that another attempt would not help. */
+    public static boolean isCausedByContent(SQLException e) {
+        return isDamage(e) || isCausedByRow(e) || code(e) == READ_ONLY; // a missing entry would have to be written
+    }
     /** Returns the message of SQLite. */
     public static String reason(SQLException e) {
         return SqliteMessages.reason(e);
@@ -116,7 +120,8 @@ public final class SqlErrors {
                         ". A database file or a temporary file cannot be opened: check the permissions, the"
                                 + " directory for temporary files (SQLITE_TMPDIR) and the limit of open files"
                                 + " (ulimit -n)";
-                    case CORRUPT, NOT_A_DATABASE -> ". The database file is damaged: stop the node, and " + START_ANEW;
+                    case CORRUPT, NOT_A_DATABASE ->
+                        ". The database file is damaged; the status of the node says how it heals";
                     case READ_ONLY ->
                         ". The database file or its directory is not writable: check the permissions and the mount"
                                 + " options";

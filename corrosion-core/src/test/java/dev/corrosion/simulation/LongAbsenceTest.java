@@ -191,6 +191,49 @@ class LongAbsenceTest {
         cluster.assertEverywhere("SELECT k, v, w FROM t", "[kept, 1, 1]", "[new, 1, 1]");
     }
 
+    /** The second copy lacks the row that the first node has raised, and has a higher floor. */
+    @Test
+    void writeBetweenTwoSnapshotsIsSaved() {
+        World world = cluster.world;
+        Machine first = cluster.b;
+        cluster.start(ONE, cluster.a, first, away, world.add(), world.add());
+        cluster.write(cluster.a, "INSERT INTO t (k) VALUES ('gone')");
+        separate(List.of(first, away));
+        cluster.write(cluster.a, "DELETE FROM t");
+        cluster.write(first, "INSERT INTO t VALUES ('new', 0)");
+        cluster.passRetention();
+
+        cluster.write(cluster.a, "INSERT INTO t (k) VALUES ('brief')", "DELETE FROM t");
+        world.links.heal();
+        world.cutOff(away);
+        first.process().node().corrosion().operations().rejoin();
+        assertThat(world.runUntil(
+                        () -> first.process()
+                                .node()
+                                .query("SELECT 1 FROM t WHERE k = 'gone'")
+                                .isEmpty(),
+                        Scenario.CONVERGENCE))
+                .isTrue();
+        world.cutOff(first);
+        cluster.write(first, "UPDATE t SET v = 1");
+        cluster.passRetention();
+        world.links.heal();
+        world.cutOff(first);
+        assertThat(world.runUntil(
+                        () -> !cluster.a
+                                .process()
+                                .node()
+                                .query("SELECT 1 FROM t")
+                                .isEmpty(),
+                        Scenario.CONVERGENCE))
+                .isTrue();
+        cluster.healAndAgree();
+
+        cluster.assertEverywhere("SELECT k, v FROM t", "[new, 0]");
+        assertThat(first.process().node().status().counters()).containsEntry("corrosion.snapshots.rows.left.out", 1L);
+        assertThat(first.process().node().status().warnings()).anyMatch(warning -> warning.contains("--table t"));
+    }
+
     private void separate(List<Machine> part) {
         for (Machine inside : part) {
             cluster.world.machines.stream()

@@ -61,6 +61,7 @@ public final class OwnActor {
         boolean trusted = known != null && known.actor().equals(now.actorId());
         versions.open(file, now.actorId(), trusted ? known : null, Identity.lastVersion(connection));
         if (file != null) {
+            CheckpointCounts.opened(connection, now.actorId(), trusted && known != null && known.closed());
             uncompared = UncomparedRuns.begin(connection, now.actorId(), versions.onDisk(), versions.committed());
         }
         if (versions.committed() > versions.onDisk()) {
@@ -178,6 +179,10 @@ public final class OwnActor {
         }
     }
 
+    /** Notes beside the database whether it knows other nodes, from which it could heal. Any thread, once its identity is on disk. */
+    public void hasMembers(boolean members) {
+        versions.hasMembers(members);
+    }
     /** Notes that a peer knows of no copy of this database, which moves the {@link #fork} of the next run. Any thread. */
     public void checked() {
         versions.checked();

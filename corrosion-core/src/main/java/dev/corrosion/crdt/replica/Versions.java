@@ -88,7 +88,13 @@ final class Versions {
             file = ActorFile.open(
                     database,
                     new ActorFile.Content(
-                            actor, ActorFile.inode(database), reserved, last, false, runs.withFork(fork)));
+                            actor,
+                            ActorFile.inode(database),
+                            reserved,
+                            last,
+                            false,
+                            runs.withFork(fork),
+                            known == null ? null : known.members()));
         }
     }
 
@@ -110,6 +116,18 @@ final class Versions {
         }
     }
 
+    /** See {@link OwnActor#hasMembers}. */
+    void hasMembers(boolean members) {
+        ActorFile opened = file;
+        if (opened != null) {
+            try {
+                opened.hasMembers(members);
+            } catch (IOException e) {
+                // After damage, the table of the members decides alone then.
+                log.debug("Failed to write the file next to the database: {}", e.toString());
+            }
+        }
+    }
     /** See {@link OwnActor#fork}. */
     long fork() {
         return fork;

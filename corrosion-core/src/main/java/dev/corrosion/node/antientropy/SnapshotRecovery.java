@@ -2,6 +2,7 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.replica.ReplacedRow;
 import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.NodeContext;
@@ -16,6 +17,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -66,6 +69,21 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
         });
     }
 
+    /** Saves rows that the snapshot of another node has left out. A failure must not stop the changes of all other rows. */
+    void save(Connection connection, List<ReplacedRow> rows) {
+        try {
+            leftOut.save(connection, context.replica().tables(), rows);
+            context.counters().rowsLeftOut.add(rows.size());
+        } catch (SQLException | CorrosionException e) {
+            context.host()
+                    .incidents()
+                    .report(
+                            "replaced rows",
+                            "a node that has returned replaced rows of the table "
+                                    + rows.get(0).table() + ", and this node has failed to save them: "
+                                    + Objects.requireNonNullElse(e.getCause(), e));
+        }
+    }
     /** A refusal, a stop and a failing disk are planned for, and are shown elsewhere if they last. */
     private static boolean isUnplanned(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

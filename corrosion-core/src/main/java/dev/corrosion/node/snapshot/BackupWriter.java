@@ -115,7 +115,7 @@ public final class BackupWriter {
         }
     }
 
-    static void force(Path file) throws IOException {
+    public static void force(Path file) throws IOException {
         if (Files.isDirectory(file)) {
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
                 channel.force(true);

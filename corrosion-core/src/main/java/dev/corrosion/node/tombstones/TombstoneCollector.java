@@ -293,6 +293,8 @@ public final class TombstoneCollector {
                         replica.own().compared(connection);
                         return true;
                     })
+                    .thenCompose(done -> database.durable())
+                    .thenRun(() -> replica.own().hasMembers(true))
                     .whenComplete((done, failure) -> comparedStored.set(failure == null));
         }
     }

@@ -10,7 +10,6 @@ import dev.corrosion.SyncState;
 import dev.corrosion.named.DatabaseLayout;
 import dev.corrosion.node.NodeProvider;
 import dev.corrosion.sql.PlainSql;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -46,14 +45,14 @@ public final class EarlyDatabase {
 
     /**
      * Runs a query on the database file, which a node may have open. Returns empty if the file or the table does not
-     * exist.
+     * exist, or if the file is damaged.
      *
      * @param table table or view that the query requires
      * @throws CorrosionException if the file cannot be read
      */
     public static <T> Optional<List<T>> read(
             Path database, String table, String query, List<String> parameters, Reader<T> reader) {
-        if (isBuildTime() || !Files.exists(database)) {
+        if (isBuildTime() || database.toFile().length() == 0) { // SQLite would delete the WAL of an empty file
             return Optional.empty();
         }
         SQLiteConfig config = new SQLiteConfig();
@@ -66,6 +65,9 @@ public final class EarlyDatabase {
                     ? Optional.empty()
                     : Optional.of(PlainSql.list(connection, query, reader::read, parameters.toArray()));
         } catch (SQLException e) {
+            if (NodeProvider.isDamage(e)) {
+                return Optional.empty(); // the node heals or says what to do when it is opened
+            }
             throw new CorrosionException("Failed to read the database " + database + ": " + e.getMessage(), e);
         }
     }

@@ -16,7 +16,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
- * Pauses and restarts the context when one of its nodes needs a new actor ID. Reopening the node alone would not do: registrations,
+ * Pauses and restarts the context when one of its nodes needs a new actor ID, as a copy or to heal from damage. Reopening the node alone would not do: registrations,
  * listeners and the sessions of clients belong to the old ID. The application's web server keeps running.
  */
 final class IdentityRenewer implements ApplicationListener<ApplicationEvent> {

@@ -57,6 +57,7 @@ final class OpeningFailure {
             case DATABASE_IN_USE ->
                 "Stop the other process, or set corrosion.node.data-directory to another directory. Each node needs a"
                         + " database of its own.";
+            case DAMAGED -> "Restore a backup as described above. Keep the damaged files until the node runs again.";
             case NATIVE_LIBRARY -> NATIVE_LIBRARY;
             case MUSL -> MUSL;
             case CERTIFICATES -> CERTIFICATES;

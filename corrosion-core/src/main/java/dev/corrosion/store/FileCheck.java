@@ -1,0 +1,61 @@
+package dev.corrosion.store;
+
+import dev.corrosion.sql.PlainSql;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.sqlite.SQLiteConfig;
+
+/** Finds proof that a database file is damaged. A full disk, a lock or a row that violates a CHECK is none. */
+public final class FileCheck {
+
+    /** Findings that only damage causes. Others concern constraints, or the content of virtual tables. */
+    private static final Pattern DAMAGE = Pattern.compile(
+            "^\\*\\*\\* in database|missing from index|^wrong # of entries in index|^row not in PRIMARY KEY order");
+
+    private FileCheck() {}
+
+    /**
+     * Reads all pages, and returns the first damage.
+     *
+     * @param thorough whether indexes are compared with their tables, too, which finds intact pages of another time
+     * @throws SQLException if the file cannot be checked for another reason
+     */
+    public static Optional<String> damage(Connection connection, boolean thorough) throws SQLException {
+        try {
+            PlainSql.execute(connection, "PRAGMA shrink_memory"); // cached pages would hide it
+            return PlainSql.texts(connection, thorough ? "PRAGMA integrity_check" : "PRAGMA quick_check").stream()
+                    .filter(finding -> DAMAGE.matcher(finding).find())
+                    .flatMap(String::lines)
+                    .filter(line -> !line.startsWith("***"))
+                    .findFirst();
+        } catch (SQLException e) {
+            if (SqlErrors.isDamaged(e)) {
+                return Optional.of(SqlErrors.reason(e));
+            }
+            throw e;
+        }
+    }
+
+    /** Opens a database so that neither it nor its WAL can change. The file must not be empty, or SQLite deletes the WAL. */
+    public static Connection openUnchanged(Path file) throws SQLException {
+        SQLiteConfig config = new SQLiteConfig();
+        config.setReadOnly(true);
+        config.setBusyTimeout(ConnectionFactory.BUSY_TIMEOUT_MILLIS);
+        return config.createConnection("jdbc:sqlite:" + file);
+    }
+
+    /** Opens a database file as if it had no WAL. */
+    public static Connection openWithoutWal(Path file) throws SQLException {
+        SQLiteConfig config = new SQLiteConfig();
+        config.setReadOnly(true);
+        return config.createConnection("jdbc:sqlite:" + file.toUri() + "?immutable=1");
+    }
+    /** Makes a connection of {@link #openUnchanged} read as much as it can of a file that is too short or has a damaged schema. */
+    public static void tolerateDamage(Connection connection) throws SQLException {
+        PlainSql.execute(connection, List.of("PRAGMA writable_schema = ON", "PRAGMA cell_size_check = ON"));
+    }
+}
