@@ -40,6 +40,7 @@ final class OperatorOracle implements Invariant {
     static final long DELETED = Long.MAX_VALUE;
 
     private static final String[] TABLES = {"orders", "outbox", "leases"};
+    private static final Pattern LOSS = Pattern.compile("was damaged|has lost the versions|was found in place of");
     private static final Pattern LEFT_OUT_FILE = Pattern.compile("corrosion\\.db-left-out-\\w+\\.db");
 
     /** Documented rules by which a write may be lost, or an expired row stays. */
@@ -53,7 +54,11 @@ final class OperatorOracle implements Invariant {
         /** A snapshot has left out a row; the node has saved it in a file, and names the file in a warning. */
         LEFT_OUT_AND_SAVED,
         /** Half of the members were lost at once, and a lease stayed until the operator had followed the warning. */
-        NO_MAJORITY
+        NO_MAJORITY,
+        /** Only damaged volumes had the write, and a node has warned of the loss. */
+        DAMAGED_AND_WARNED,
+        /** Only a volume had the write that was set back as a whole, which nothing can tell. */
+        VOLUME_SET_BACK
     }
 
     record RowKey(String table, long id) implements Comparable<RowKey> {
@@ -101,6 +106,15 @@ final class OperatorOracle implements Invariant {
     private final Map<RowKey, Long> saved = new HashMap<>();
 
     private final Set<Path> savedFiles = new HashSet<>();
+    /** Writes that only damaged volumes owed. A ledger that was set back may list their numbers, so only their values count. */
+    private final Set<Write> damaged = new LinkedHashSet<>();
+
+    private final List<Write> lastDamaged = new ArrayList<>();
+
+    /** Warnings of damage or loss, and how many were known before the last damage. */
+    private final Set<String> lossWarnings = new HashSet<>();
+
+    private int earlierLossWarnings;
     private final Map<Excuse, Set<RowKey>> excuses = new EnumMap<>(Excuse.class);
 
     OperatorOracle(World world, FleetFindings findings, Contacts contacts) {
@@ -159,13 +173,18 @@ final class OperatorOracle implements Invariant {
                 .map(match -> status.database().resolveSibling(match.group()))
                 .filter(savedFiles::add)
                 .forEach(this::readSaved);
+        status.warnings().stream()
+                .filter(LOSS.asPredicate())
+                .map(warning -> process.machine() + warning)
+                .forEach(lossWarnings::add);
         if (status.counters().getOrDefault("corrosion.verify.rows.diverged", 0L) > 0) {
             findings.add(Check.NO_DIVERGENCE, process.machine() + ": " + status.warnings());
         }
         Map<ActorId, NodeStatus.Versions> versions = status.versions();
         Map<RowKey, Long> rows = rows(process);
         writes.stream()
-                .filter(write -> write.isIn(versions) || rows.getOrDefault(write.key(), -1L) == write.value())
+                .filter(write -> (write.isIn(versions) && !damaged.contains(write))
+                        || rows.getOrDefault(write.key(), -1L) == write.value())
                 .forEach(owedBy(process.machine())::add);
     }
 
@@ -189,6 +208,35 @@ final class OperatorOracle implements Invariant {
     void replaced(Machine machine, @Nullable Collection<Write> backup) {
         owed.put(machine, new LinkedHashSet<>(Objects.requireNonNullElse(backup, List.of())));
         contacts.volumeChanged(machine, named, backup != null);
+    }
+
+    /** Ends the debt of stopped volumes whose files are damaged. What any other volume owes stays. */
+    void damaged(List<Machine> machines) {
+        nodes().forEach(this::observe);
+        lastDamaged.clear();
+        lastDamaged.addAll(allOwed().toList());
+        machines.forEach(machine -> owedBy(machine).clear());
+        lastDamaged.removeAll(allOwed().toList());
+        damaged.addAll(lastDamaged);
+        earlierLossWarnings = lossWarnings.size();
+    }
+
+    /** Checks that a node has warned if the last damage has cost a write, when all nodes agree again. */
+    void checkLosses(NodeRun process, boolean leavesTrace) {
+        Map<RowKey, Long> rows = rows(process);
+        for (Write write : lastDamaged) {
+            Long value = rows.get(write.key());
+            if (value == null ? removed.contains(write.key()) || isSaved(write) : value >= write.value()) {
+                continue;
+            }
+            if (lossWarnings.size() > earlierLossWarnings) {
+                excuse(Excuse.DAMAGED_AND_WARNED, write.key());
+            } else if (!leavesTrace) {
+                excuse(Excuse.VOLUME_SET_BACK, write.key());
+            } else {
+                findings.add(Check.LOSS_REPORTED, "no node has warned of the loss of " + write);
+            }
+        }
     }
 
     void excuse(Excuse excuse, RowKey key) {

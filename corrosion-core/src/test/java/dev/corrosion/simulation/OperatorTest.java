@@ -7,7 +7,9 @@ import dev.corrosion.build.Tier;
 import dev.corrosion.query.Seeds;
 import dev.corrosion.simulation.FleetFindings.Check;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -46,8 +48,26 @@ class OperatorTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("fewSeeds")
     void losesNothing(long seed) {
-        FleetScenario.Report report = OperatorScenario.run(
-                seed, directory, PlantedBug.NONE, Boolean.getBoolean("simulation.trace") ? System.out::println : null);
+        assertNoFindings(seed, OperatorScenario.run(seed, directory, PlantedBug.NONE, trace()));
+    }
+
+    private static @Nullable Consumer<String> trace() {
+        return Boolean.getBoolean("simulation.trace") ? System.out::println : null;
+    }
+
+    static LongStream damageSeeds() {
+        return Seeds.few(
+                "simulation", LongStream.rangeClosed(1, Tier.choose(3, 150)).toArray());
+    }
+
+    @LongerAtNight
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("damageSeeds")
+    void survivesDamagedDisks(long seed) {
+        assertNoFindings(seed, OperatorScenario.runWithDamage(seed, directory, trace()));
+    }
+
+    private static void assertNoFindings(long seed, FleetScenario.Report report) {
         System.out.println("operator: " + report.summary());
         report.findings()
                 .forEach((check, what) ->
