@@ -6,6 +6,7 @@ import dev.corrosion.ActorId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -75,6 +76,30 @@ class RolledBackDiskTest {
         cluster.assertEverywhere(
                 "SELECT k FROM t",
                 List.of("[kept]", "[new0]", "[new1]").subList(0, 1 + runsAlone).toArray(String[]::new));
+    }
+
+    /** Its ledger lists the skipped versions, so the peer would not bring its own rows of these into the snapshot. */
+    @Test
+    void peerTakesNoSnapshotOfIt() {
+        List<Machine.Backup> snapshot = a.backUp();
+        cluster.write(a, "INSERT INTO t VALUES ('later', 0)");
+        cluster.stop(a);
+        cluster.stop(cluster.c);
+        a.rollBack(snapshot);
+        a.start();
+        assertThat(cluster.world.runUntil(
+                        () -> !a.process().node().status().problems().isEmpty(), Scenario.CONVERGENCE))
+                .isTrue();
+
+        cluster.b
+                .process()
+                .node()
+                .corrosion()
+                .operations()
+                .snapshot(Optional.of(a.process().node().actorId()));
+        cluster.world.run(Duration.ofSeconds(1));
+
+        assertThat(cluster.b.process().node().query("SELECT k FROM t")).hasSize(3);
     }
 
     @Test

@@ -294,7 +294,12 @@ public final class TombstoneCollector {
                         return true;
                     })
                     .thenCompose(done -> database.durable())
-                    .thenRun(() -> replica.own().hasMembers(true))
+                    .thenRun(() -> {
+                        replica.own().hasMembers(true);
+                        if (!listener().isCopy()) {
+                            replica.own().checked(); // a node that is only asked would wait long for that
+                        }
+                    })
                     .whenComplete((done, failure) -> comparedStored.set(failure == null));
         }
     }
@@ -378,7 +383,8 @@ public final class TombstoneCollector {
      * node has returned from a long absence. Those that were away with it need the rows that it has brought (G5).
      *
      * @return null while this new node has a horizon but not the versions below it, so that its ledger does not tell what
-     *     the cluster has seen. That ends after a while, since their last holder may be gone
+     *     the cluster has seen. That ends after a while, since their last holder may be gone. Also null while this node is known to
+     *     be a copy, whose ledger lists versions that it lacks
      */
     public synchronized @Nullable Object snapshotBasis() {
         HorizonFingerprint horizon = known();
@@ -388,7 +394,7 @@ public final class TombstoneCollector {
             incompleteSince = loop.now();
         }
         boolean waits = incompleteSince != null && loop.now() - incompleteSince < MAX_INCOMPLETE * grace.toNanos();
-        return waits ? null : List.of(horizon.fingerprint(), returns.get());
+        return waits || listener().isCopy() ? null : List.of(horizon.fingerprint(), returns.get());
     }
 
     /**
