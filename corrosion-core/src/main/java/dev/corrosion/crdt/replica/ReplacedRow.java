@@ -33,6 +33,7 @@ public record ReplacedRow(String table, byte[] pk, Found row) {
                 if (row != null
                         && row.lives()
                         && row.cl() < sentinel.cl()
+                        && !isLaterLife(sentinel, row)
                         && losesValue(row, sentinel, changes.subList(i + 1, changes.size()))) {
                     replaced.add(new ReplacedRow(sentinel.table(), sentinel.pk(), row));
                 }
@@ -46,6 +47,17 @@ public record ReplacedRow(String table, byte[] pk, Found row) {
     /** Only the timestamp of a raised row has several parts. */
     private static boolean raises(Change change) {
         return change.isSentinel() && change.cl() % 2 == 1 && change.ts().indexOf('/') >= 0;
+    }
+
+    /** Returns whether the other node had deleted the row and inserted it again, before either was raised. */
+    private static boolean isLaterLife(Change sentinel, Found row) {
+        String own = row.creation() == null ? "" : row.creation().ts();
+        return firstLength(sentinel.ts(), sentinel.cl()) > firstLength(own, row.cl());
+    }
+
+    private static long firstLength(String ts, long cl) {
+        String[] parts = ts.split("/", -1);
+        return parts.length > 1 && parts[1].matches("[0-9]{1,18}") ? Long.parseLong(parts[1]) : cl;
     }
 
     private static boolean losesValue(Found row, Change sentinel, List<Change> following) {
