@@ -5,7 +5,7 @@ public final class DamageSigns {
 
     private volatile Runnable listener = () -> {};
 
-    /** @param listener must not block */
+    /** Sets the listener, which must not block. */
     public void listen(Runnable listener) {
         this.listener = listener;
     }

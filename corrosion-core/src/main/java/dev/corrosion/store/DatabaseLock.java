@@ -53,7 +53,7 @@ public final class DatabaseLock implements AutoCloseable {
         return SqliteDatabase.resolve(database.toAbsolutePath().normalize());
     }
 
-    /** @param database see {@link #realPath} */
+    /** Locks the database with this {@link #realPath}. */
     public static DatabaseLock take(Path database) {
         try {
             RenewableFileLock gate = open(database, ".gate");

@@ -101,6 +101,10 @@ public final class SqlErrors {
     public static boolean isCausedByContent(SQLException e) {
         return isDamage(e) || isCausedByRow(e) || code(e) == READ_ONLY; // a missing entry would have to be written
     }
+    /** Returns the error for damage that SQLite cannot notice. */
+    public static SQLException damage(String reason) {
+        return new SQLException(reason, null, CORRUPT);
+    }
     /** Returns the message of SQLite. */
     public static String reason(SQLException e) {
         return SqliteMessages.reason(e);

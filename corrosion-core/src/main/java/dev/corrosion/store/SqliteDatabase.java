@@ -281,7 +281,7 @@ final class SqliteDatabase implements Database {
 
     @Override
     public void endWrites(String damage) {
-        writer.end(new SQLException(damage, null, SqlErrors.CORRUPT));
+        writer.end(SqlErrors.damage(damage));
     }
 
     @Override

@@ -330,7 +330,7 @@ public final class SimulatedDatabase implements Database {
 
     @Override
     public void endWrites(String damage) {
-        writerFailure = new SQLException(damage, null, SqlErrors.CORRUPT);
+        writerFailure = SqlErrors.damage(damage);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.store.FileCheck;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -66,19 +67,21 @@ public final class CheckpointCounts {
      * @param both reads the file with its WAL
      * @param alone reads only the file, which a crash during a checkpoint may have left unreadable
      */
-    public static Optional<String> mismatch(Connection both, Connection alone) {
+    public static Optional<String> mismatch(Connection both, Connection alone) throws SQLException {
+        ActorId actor = Identity.currentIfAny(both);
+        if (actor == null) {
+            return Optional.empty();
+        }
+        Long begun = InternalTables.meta(both, begun(actor));
+        Long done = InternalTables.meta(both, done(actor));
         try {
-            ActorId actor = Identity.current(both);
-            Long inFile = actor == null ? null : InternalTables.meta(alone, begun(actor));
-            if (actor == null || inFile == null) {
-                return Optional.empty();
-            }
-            Long begun = InternalTables.meta(both, begun(actor));
-            Long done = InternalTables.meta(both, done(actor));
-            if (begun != null && begun < inFile) {
+            Long inFile = InternalTables.meta(alone, begun(actor));
+            if (inFile != null && begun != null && begun < inFile) {
                 return Optional.of("its WAL is older than it is");
             }
-            return done != null && done > inFile ? Optional.of("it is older than its WAL") : Optional.empty();
+            boolean older = done != null
+                    && (inFile == null ? FileCheck.damage(alone, false).isEmpty() : inFile < done);
+            return older ? Optional.of("it is older than its WAL") : Optional.empty();
         } catch (SQLException e) {
             return Optional.empty();
         }

@@ -130,13 +130,14 @@ public final class DamagedRows implements AutoCloseable {
             return false;
         }
         boolean intact = true;
-        Boolean more;
-        while (Boolean.TRUE.equals(more = tolerate(rows::next))) {
+        Boolean more = tolerate(rows::next);
+        while (Boolean.TRUE.equals(more)) {
             Optional<Key> key = tolerate(() -> key(records, rows, filter));
             intact &= key != null;
             if (key != null && key.isPresent()) {
                 visitor.accept(key.get().table(), key.get().pk());
             }
+            more = tolerate(rows::next);
         }
         tolerate(() -> {
             rows.close();

@@ -1,7 +1,6 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,9 +40,7 @@ public record LastRun(
 
     /** Returns how many of the versions that this run had on disk a database of the same actor lacks. */
     public long lostBy(Connection database) throws SQLException {
-        boolean isOwn =
-                PlainSql.number(database, "SELECT count(*) FROM sqlite_schema WHERE name = '__corrosion_meta'") > 0
-                        && actor.equals(Identity.current(database));
+        boolean isOwn = actor.equals(Identity.currentIfAny(database));
         return isOwn ? Math.max(0, version - Identity.lastVersion(database)) : 0;
     }
 }

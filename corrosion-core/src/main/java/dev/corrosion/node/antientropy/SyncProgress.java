@@ -73,6 +73,8 @@ public final class SyncProgress {
     private int ticks;
 
     /**
+     * Creates the state.
+     *
      * @param healing why the node is not ready if it takes the place of a damaged one
      * @param lostWrites whether the database has lost its last writes, for which the node waits as if it were told to
      */

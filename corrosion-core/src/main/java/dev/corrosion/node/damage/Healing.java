@@ -42,7 +42,11 @@ public final class Healing implements AutoCloseable {
     /** The warning about each directory. */
     private volatile Map<Path, String> warnings = Map.of();
 
-    /** @param recorded announces a version with rows of any table; called on the writer thread */
+    /**
+     * Creates the component.
+     *
+     * @param recorded announces a version with rows of any table; called on the writer thread
+     */
     public Healing(NodeContext context, AntiEntropy antiEntropy, TombstoneCollector tombstones, LongConsumer recorded) {
         this.context = context;
         this.antiEntropy = antiEntropy;
@@ -57,7 +61,7 @@ public final class Healing implements AutoCloseable {
                 + StartCheck.restoreAdvice(database);
     }
 
-    /** @param healing see {@link StartCheck#isHealedBy} */
+    /** Finds the damaged files, and begins to heal if {@link StartCheck#isHealedBy} has said so. */
     public void start(boolean healing) {
         try {
             list();

@@ -119,11 +119,15 @@ public final class StartCheck {
         }
     }
 
-    private Optional<String> mismatch(Connection connection) {
-        try (Connection alone = FileCheck.openWithoutWal(file)) {
-            return CheckpointCounts.mismatch(connection, alone);
+    private Optional<String> mismatch(Connection connection) throws SQLException {
+        Connection alone;
+        try {
+            alone = FileCheck.openWithoutWal(file);
         } catch (SQLException e) {
             return Optional.empty(); // a crash during a checkpoint leaves a file that needs its WAL
+        }
+        try (alone) {
+            return CheckpointCounts.mismatch(connection, alone);
         }
     }
 

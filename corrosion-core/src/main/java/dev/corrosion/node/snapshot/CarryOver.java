@@ -31,6 +31,8 @@ import java.util.function.Consumer;
 public final class CarryOver implements WriteTask<CarryOver.Result> {
 
     /**
+     * What was carried over.
+     *
      * @param version in which the rows were recorded; 0 if there are none
      * @param unreadable rows that had to be carried over and could not
      * @param complete whether all records could be searched for such rows
@@ -45,7 +47,7 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
     private final LeftOutFiles leftOut;
     private final Consumer<Result> committed;
 
-    /** @param committed called on the writer thread */
+    /** Creates the task, which reports its result on the writer thread. */
     public CarryOver(
             Connection damaged,
             NodeContext context,
