@@ -9,17 +9,21 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.sqlite.SQLiteConfig;
 
-/** Finds proof that a database file is damaged. A full disk, a lock or a row that violates a CHECK is none. */
+/** Finds proof that a database file is damaged. A full disk, a lock, a failed read or a row that violates a CHECK is none. */
 public final class FileCheck {
 
     /** Findings that only damage causes. Others concern constraints, or the content of virtual tables. */
     private static final Pattern DAMAGE = Pattern.compile(
-            "^\\*\\*\\* in database|missing from index|^wrong # of entries in index|^row not in PRIMARY KEY order");
+            "^\\*\\*\\* in database|^row \\d+ missing from index|^wrong # of entries in index|^row not in PRIMARY KEY order");
+
+/** SQLite lists a failed read among the damage, and then misses the pages behind it. The code 11 is its own for damage. */
+private static final Pattern FAILED_READ = Pattern.compile("unable to get the page\\. error code=(?!11\\b)|failed to get page");
 
     private FileCheck() {}
 
     /**
-     * Reads all pages, and returns the first damage.
+     * Reads all pages, and returns the first damage. It is proof only if a second check finds it again: SQLite also reports some failed
+     * reads of the operating system as damage.
      *
      * @param thorough whether indexes are compared with their tables, too, which finds intact pages of another time
      * @throws SQLException if the file cannot be checked for another reason
@@ -27,12 +31,8 @@ public final class FileCheck {
     public static Optional<String> damage(Connection connection, boolean thorough) throws SQLException {
         try {
             PlainSql.execute(connection, "PRAGMA shrink_memory"); // cached pages would hide it
-            return PlainSql.texts(connection, thorough ? "PRAGMA integrity_check" : "PRAGMA quick_check").stream()
-                    .filter(finding -> DAMAGE.matcher(finding).find())
-                    .flatMap(String::lines)
-                    .filter(line -> !line.startsWith("***"))
-                    .findFirst();
-        } catch (SQLException e) {
+            return firstDamage(PlainSql.texts(connection, thorough ? "PRAGMA integrity_check" : "PRAGMA quick_check"));
+} catch (SQLException e) {
             if (SqlErrors.isDamaged(e)) {
                 return Optional.of(SqlErrors.reason(e));
             }
@@ -40,7 +40,19 @@ public final class FileCheck {
         }
     }
 
-    /** Opens a database so that neither it nor its WAL can change. The file must not be empty, or SQLite deletes the WAL. */
+    static Optional<String> firstDamage(List<String> findings) throws SQLException {
+List<String> lines = findings.stream().filter(DAMAGE.asPredicate()).flatMap(String::lines).filter(line -> !line.startsWith("***")).toList();
+for (String line : lines) {
+if (FAILED_READ.matcher(line).find()) { throw new SQLException(line, null, SqlErrors.IO_ERROR); }
+}
+return lines.stream().findFirst();
+}
+
+/** Returns whether the writer has ended because the file has lost its header, which a check that reads the WAL may not notice. */
+public static boolean isProof(Throwable writerFailure) {
+return writerFailure instanceof FileLostException && SqlErrors.isDamaged(writerFailure);
+}
+/** Opens a database so that neither it nor its WAL can change. The file must not be empty, or SQLite deletes the WAL. */
     public static Connection openUnchanged(Path file) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(true);

@@ -1,5 +1,9 @@
 package dev.corrosion.simulation;
 
+import dev.corrosion.store.SqlErrors;
+import dev.corrosion.internal.RenewableIdentity;
+import java.util.concurrent.atomic.AtomicBoolean;
+import dev.corrosion.ActorId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -227,8 +231,26 @@ class DamagedDiskTest {
         cluster.assertEverywhere("SELECT count(v) FROM t", "[300]");
     }
 
-    @Test
-    void damagedNodesBeginNoClusterAndTakeABackup() throws Exception {
+    /** SQLite reports some failed reads as damage, and a statement can cause that error too. */
+@Test
+void errorThatNoCheckConfirmsIsNoDamage() {
+fillBoth();
+ActorId id = a.process().node().actorId();
+AtomicBoolean reopened = new AtomicBoolean();
+((RenewableIdentity) a.process().node().corrosion()).whenRenewalIsDue(() -> reopened.set(true));
+
+a.process().database().endWrites("malformed");
+a.process().database().damageSigns().report(SqlErrors.damage("malformed"));
+world.run(Duration.ofSeconds(2));
+
+assertThat(reopened).isFalse();
+assertThat(problems()).contains("malformed").doesNotContain("heals from its peers", "corrosion restore");
+a.crash(1);
+a.start();
+assertThat(a.process().node().actorId()).isEqualTo(id);
+assertThat(aside).doesNotExist();
+}
+@Test void damagedNodesBeginNoClusterAndTakeABackup() throws Exception {
         fillBoth();
         Path backup = a.file().resolveSibling("../backup.db");
         a.process().database().copy(backup, (written, expected) -> true);

@@ -1,5 +1,6 @@
 package dev.corrosion.node.damage;
 
+import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.node.antientropy.SyncProgress;
 import dev.corrosion.node.runtime.MemberView;
@@ -16,7 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Notices damage while the node runs. An error of a read is only a sign, since a statement can cause it too, so the file is checked. A
+ * Notices damage while the node runs. An error is only a sign, since a statement or a failed read can cause it too, so the file is checked. A
  * damaged node writes nothing more and is not ready, and heals when it is opened again. Thread-safe.
  */
 public final class DamageWatch implements AutoCloseable {
@@ -24,7 +25,11 @@ public final class DamageWatch implements AutoCloseable {
     /** Interval of the checks that find damage in pages which nobody reads. */
     private static final Duration INTERVAL = Duration.ofMinutes(10);
 
-    private final Database database;
+    /** A large file is checked less often, so that the checks take at most one part in this many of the time. */
+private static final int TIME_SHARE = 100;
+
+private final Database database;
+private final EventLoop loop;
     private final MemberView members;
     private final SyncProgress progress;
     private final ExecutorService checks;
@@ -32,13 +37,16 @@ public final class DamageWatch implements AutoCloseable {
     private final AtomicBoolean queued = new AtomicBoolean();
     private final CompletableFuture<Boolean> healable = new CompletableFuture<>();
     private volatile boolean willReopen;
+private volatile long restsUntil;
 
     public DamageWatch(NodeContext context, MemberView members, SyncProgress progress) {
         this.database = context.database();
-        this.members = members;
+        this.loop = context.loop();
+this.restsUntil = loop.now();
+this.members = members;
         this.progress = progress;
         this.checks = context.host().newExecutor("check", 1, 1);
-        this.stop = context.host().every("check", INTERVAL, () -> request(false));
+        this.stop = context.host().every("check", INTERVAL, this::checkIfRested);
     }
 
     public void start() {
@@ -60,7 +68,8 @@ public final class DamageWatch implements AutoCloseable {
         return healable.isDone();
     }
 
-    private void request(boolean thorough) {
+    private void checkIfRested() { if (loop.now() - restsUntil >= 0) { request(false); } }
+private void request(boolean thorough) {
         if (!isDamaged() && queued.compareAndSet(false, true)) {
             try {
                 checks.execute(() -> check(thorough));
@@ -72,12 +81,10 @@ public final class DamageWatch implements AutoCloseable {
 
     private void check(boolean thorough) {
         queued.set(false);
-        if (!isDamaged()) {
-            database.writerFailure()
-                    .filter(SqlErrors::isDamaged)
-                    .map(DamageWatch::reason)
-                    .or(() -> read(thorough))
+        if (!isDamaged()) { long begun = loop.now(); database.writerFailure()
+                    .filter(FileCheck::isProof).map(DamageWatch::reason).or(() -> read(thorough).filter(damage -> read(thorough).equals(Optional.of(damage))))
                     .ifPresent(this::found);
+restsUntil = begun + (loop.now() - begun) * TIME_SHARE;
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.corrosion.node.damage;
 
+import java.io.OutputStream;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.PreviousIdentity;
@@ -69,7 +70,8 @@ public final class StartCheck {
             DamagedFiles.finishSettingAside(file);
             StartCheck check = new StartCheck(file, incidents);
             check.examine();
-            check.act(expectsPeers);
+check.confirm();
+check.act(expectsPeers);
             return check;
         } catch (IOException e) {
             throw new CorrosionException(
@@ -91,7 +93,20 @@ public final class StartCheck {
         }
     }
 
-    private static long size(Path file) throws IOException {
+    /** SQLite reports some failed reads as damage. One that lasts also fails a plain read, and one that passes is not found again. */
+private void confirm() throws IOException {
+String first = damage;
+if (first == null) { return; }
+for (Path part : List.of(file, DamagedFiles.with(file, "-wal"))) {
+if (!Files.notExists(part)) { Files.copy(part, OutputStream.nullOutputStream()); }
+}
+damage = null;
+examine();
+if (damage != null && !damage.equals(first)) {
+throw new IOException("two checks disagree (" + first + "; " + damage + "), so the disk may be failing");
+}
+}
+private static long size(Path file) throws IOException {
         return Files.exists(file) ? Files.size(file) : 0;
     }
 
