@@ -1,5 +1,8 @@
 package dev.corrosion.node;
 
+import dev.corrosion.ledger.ActorVersions;
+import dev.corrosion.ActorId;
+import java.util.function.Predicate;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeMetric;
@@ -80,11 +83,14 @@ final class NodeGauges {
     }
 
     private void data(List<NodeMetric> all, DatabaseLoad load) {
-        long missing = parts.context().ledger().snapshot().values().stream()
-                .flatMap(versions -> versions.gaps().ranges().stream())
-                .mapToLong(VersionRange::size)
-                .sum();
+        Predicate<ActorId> expected = StatusReport.expectedActors(parts);
+long missing = 0;
+long lost = 0;
+for (Map.Entry<ActorId, ActorVersions> actor : parts.context().ledger().snapshot().entrySet()) {
+if (expected.test(actor.getKey())) { missing += actor.getValue().gaps().size(); } else { lost += actor.getValue().gaps().size(); }
+}
         all.add(gauge("corrosion.versions.missing", "", "Versions known to exist that are missing here", missing));
+all.add(gauge("corrosion.versions.lost", "", "Missing versions of nodes that are no longer members", lost));
         all.add(gauge(
                 "corrosion.rows.incomplete",
                 "",

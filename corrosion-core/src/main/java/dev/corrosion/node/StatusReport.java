@@ -1,5 +1,9 @@
 package dev.corrosion.node;
 
+import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.Member;
+import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeActivity;
@@ -101,13 +105,18 @@ final class StatusReport {
                         .toList());
     }
 
-    private static List<String> warnings(NodeParts parts, Map<ActorId, NodeStatus.Versions> versions) {
+    /** Selects the actors whose missing versions are not {@linkplain NodeStatus#lostVersions lost}. Does not block. */
+static Predicate<ActorId> expectedActors(NodeParts parts) {
+if (!parts.antiEntropy().progress().state().synced()) { return actor -> true; }
+return parts.membership().members().stream().filter(member -> member.state() != Member.State.LEFT).map(MemberRecord::id).collect(Collectors.toSet())::contains;
+}
+private static List<String> warnings(NodeParts parts, Map<ActorId, NodeStatus.Versions> versions) {
         Instant now = parts.context().clock().instant();
         List<String> warnings = new ArrayList<>();
         parts.context().replica().hidden().tables().forEach(table -> warnings.add(table.describe()));
         warnings.addAll(parts.replication().applier().rejections());
-        versions.forEach((actor, held) -> held.partial().stream()
-                .filter(partial -> partial.since().isBefore(now.minus(LONG_PARTIAL)))
+        Predicate<ActorId> expected = expectedActors(parts);
+versions.forEach((actor, held) -> held.partial().stream().filter(partial -> expected.test(actor) && partial.since().isBefore(now.minus(LONG_PARTIAL)))
                 .limit(MAX_PARTIAL_WARNINGS)
                 .forEach(partial -> warnings.add("version " + partial.version() + " of " + actor
                         + " has been incomplete since " + partial.since()

@@ -1,5 +1,6 @@
 package dev.corrosion;
 
+import java.util.HashMap;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -208,7 +209,17 @@ public record NodeStatus(
         return versions.values().stream().mapToLong(Versions::missing).sum();
     }
 
-    /** See {@link Corrosion#unavailable}. The reason is also the first of the {@link #warnings}. */
+    /**
+     * Returns how many of the {@link #missingVersions} are no longer expected: this node is synced, and their authors have left or are
+     * forgotten. They are still applied if a node with them returns.
+     */
+public long lostVersions() {
+if (!activity.sync().synced()) { return 0; }
+Map<ActorId, Versions> former = new HashMap<>(versions);
+members.stream().filter(member -> member.state() != Member.State.LEFT).map(Member::id).forEach(former::remove);
+return former.values().stream().mapToLong(Versions::missing).sum();
+}
+/** See {@link Corrosion#unavailable}. The reason is also the first of the {@link #warnings}. */
     public Optional<String> unavailable() {
         return activity.sync().unavailable();
     }
