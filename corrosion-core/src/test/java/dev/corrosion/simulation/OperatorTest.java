@@ -26,6 +26,7 @@ class OperatorTest {
 
     /** Seeds that have found a fault, also in earlier versions or when one was planted. */
     private static final long[] FAILED = {20, 29, 30, 53, 66, 100, 105, 181, 424};
+private static final long[] FAILED_WITH_DAMAGE = {94, 107};
 
     private final Path directory;
 
@@ -57,7 +58,7 @@ class OperatorTest {
 
     static LongStream damageSeeds() {
         return Seeds.few(
-                "simulation", LongStream.rangeClosed(1, Tier.choose(3, 150)).toArray());
+                "simulation", LongStream.concat(LongStream.rangeClosed(1, Tier.choose(2, 150)), LongStream.of(FAILED_WITH_DAMAGE)).distinct().toArray());
     }
 
     @LongerAtNight
