@@ -7,7 +7,6 @@ import dev.corrosion.NodeActivity.Queue;
 import dev.corrosion.SyncState;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.store.DatabaseLoad;
-import dev.corrosion.store.SqlErrors;
 import dev.corrosion.subscription.SubscriptionLoad;
 import java.io.IOException;
 import java.nio.file.Files;

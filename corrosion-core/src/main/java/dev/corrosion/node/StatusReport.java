@@ -1,11 +1,8 @@
 package dev.corrosion.node;
 
-import dev.corrosion.protocol.MemberRecord;
-import dev.corrosion.Member;
-import java.util.stream.Collectors;
-import java.util.function.Predicate;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.crdt.ReplicatedTable;
@@ -14,6 +11,7 @@ import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
+import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.ReadTask;
 import dev.corrosion.store.SqlErrors;
@@ -28,6 +26,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Collects {@link NodeStatus}. */
@@ -106,17 +106,24 @@ final class StatusReport {
     }
 
     /** Selects the actors whose missing versions are not {@linkplain NodeStatus#lostVersions lost}. Does not block. */
-static Predicate<ActorId> expectedActors(NodeParts parts) {
-if (!parts.antiEntropy().progress().state().synced()) { return actor -> true; }
-return parts.membership().members().stream().filter(member -> member.state() != Member.State.LEFT).map(MemberRecord::id).collect(Collectors.toSet())::contains;
-}
-private static List<String> warnings(NodeParts parts, Map<ActorId, NodeStatus.Versions> versions) {
+    static Predicate<ActorId> expectedActors(NodeParts parts) {
+        if (!parts.antiEntropy().progress().state().synced()) {
+            return actor -> true;
+        }
+        return parts.membership().members().stream()
+                .filter(member -> member.state() != Member.State.LEFT)
+                .map(MemberRecord::id)
+                .collect(Collectors.toSet())::contains;
+    }
+
+    private static List<String> warnings(NodeParts parts, Map<ActorId, NodeStatus.Versions> versions) {
         Instant now = parts.context().clock().instant();
         List<String> warnings = new ArrayList<>();
         parts.context().replica().hidden().tables().forEach(table -> warnings.add(table.describe()));
         warnings.addAll(parts.replication().applier().rejections());
         Predicate<ActorId> expected = expectedActors(parts);
-versions.forEach((actor, held) -> held.partial().stream().filter(partial -> expected.test(actor) && partial.since().isBefore(now.minus(LONG_PARTIAL)))
+        versions.forEach((actor, held) -> held.partial().stream()
+                .filter(partial -> expected.test(actor) && partial.since().isBefore(now.minus(LONG_PARTIAL)))
                 .limit(MAX_PARTIAL_WARNINGS)
                 .forEach(partial -> warnings.add("version " + partial.version() + " of " + actor
                         + " has been incomplete since " + partial.since()

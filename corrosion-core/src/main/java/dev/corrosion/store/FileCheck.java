@@ -16,8 +16,9 @@ public final class FileCheck {
     private static final Pattern DAMAGE = Pattern.compile(
             "^\\*\\*\\* in database|^row \\d+ missing from index|^wrong # of entries in index|^row not in PRIMARY KEY order");
 
-/** SQLite lists a failed read among the damage, and then misses the pages behind it. The code 11 is its own for damage. */
-private static final Pattern FAILED_READ = Pattern.compile("unable to get the page\\. error code=(?!11\\b)|failed to get page");
+    /** SQLite lists a failed read among the damage, and then misses the pages behind it. The code 11 is its own for damage. */
+    private static final Pattern FAILED_READ =
+            Pattern.compile("unable to get the page\\. error code=(?!11\\b)|failed to get page");
 
     private FileCheck() {}
 
@@ -32,7 +33,7 @@ private static final Pattern FAILED_READ = Pattern.compile("unable to get the pa
         try {
             PlainSql.execute(connection, "PRAGMA shrink_memory"); // cached pages would hide it
             return firstDamage(PlainSql.texts(connection, thorough ? "PRAGMA integrity_check" : "PRAGMA quick_check"));
-} catch (SQLException e) {
+        } catch (SQLException e) {
             if (SqlErrors.isDamaged(e)) {
                 return Optional.of(SqlErrors.reason(e));
             }
@@ -41,18 +42,24 @@ private static final Pattern FAILED_READ = Pattern.compile("unable to get the pa
     }
 
     static Optional<String> firstDamage(List<String> findings) throws SQLException {
-List<String> lines = findings.stream().filter(DAMAGE.asPredicate()).flatMap(String::lines).filter(line -> !line.startsWith("***")).toList();
-for (String line : lines) {
-if (FAILED_READ.matcher(line).find()) { throw new SQLException(line, null, SqlErrors.IO_ERROR); }
-}
-return lines.stream().findFirst();
-}
+        List<String> lines = findings.stream()
+                .filter(DAMAGE.asPredicate())
+                .flatMap(String::lines)
+                .filter(line -> !line.startsWith("***"))
+                .toList();
+        for (String line : lines) {
+            if (FAILED_READ.matcher(line).find()) {
+                throw new SQLException(line, null, SqlErrors.IO_ERROR);
+            }
+        }
+        return lines.stream().findFirst();
+    }
 
-/** Returns whether the writer has ended because the file has lost its header, which a check that reads the WAL may not notice. */
-public static boolean isProof(Throwable writerFailure) {
-return writerFailure instanceof FileLostException && SqlErrors.isDamaged(writerFailure);
-}
-/** Opens a database so that neither it nor its WAL can change. The file must not be empty, or SQLite deletes the WAL. */
+    /** Returns whether the writer has ended because the file has lost its header, which a check that reads the WAL may not notice. */
+    public static boolean isProof(Throwable writerFailure) {
+        return writerFailure instanceof FileLostException && SqlErrors.isDamaged(writerFailure);
+    }
+    /** Opens a database so that neither it nor its WAL can change. The file must not be empty, or SQLite deletes the WAL. */
     public static Connection openUnchanged(Path file) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(true);

@@ -1,15 +1,14 @@
 package dev.corrosion.simulation;
 
-import dev.corrosion.store.SqlErrors;
-import dev.corrosion.internal.RenewableIdentity;
-import java.util.concurrent.atomic.AtomicBoolean;
-import dev.corrosion.ActorId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.SyncState;
+import dev.corrosion.internal.RenewableIdentity;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.DiskDamage;
+import dev.corrosion.store.SqlErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -232,25 +232,27 @@ class DamagedDiskTest {
     }
 
     /** SQLite reports some failed reads as damage, and a statement can cause that error too. */
-@Test
-void errorThatNoCheckConfirmsIsNoDamage() {
-fillBoth();
-ActorId id = a.process().node().actorId();
-AtomicBoolean reopened = new AtomicBoolean();
-((RenewableIdentity) a.process().node().corrosion()).whenRenewalIsDue(() -> reopened.set(true));
+    @Test
+    void errorThatNoCheckConfirmsIsNoDamage() {
+        fillBoth();
+        ActorId id = a.process().node().actorId();
+        AtomicBoolean reopened = new AtomicBoolean();
+        ((RenewableIdentity) a.process().node().corrosion()).whenRenewalIsDue(() -> reopened.set(true));
 
-a.process().database().endWrites("malformed");
-a.process().database().damageSigns().report(SqlErrors.damage("malformed"));
-world.run(Duration.ofSeconds(2));
+        a.process().database().endWrites("malformed");
+        a.process().database().damageSigns().report(SqlErrors.damage("malformed"));
+        world.run(Duration.ofSeconds(2));
 
-assertThat(reopened).isFalse();
-assertThat(problems()).contains("malformed").doesNotContain("heals from its peers", "corrosion restore");
-a.crash(1);
-a.start();
-assertThat(a.process().node().actorId()).isEqualTo(id);
-assertThat(aside).doesNotExist();
-}
-@Test void damagedNodesBeginNoClusterAndTakeABackup() throws Exception {
+        assertThat(reopened).isFalse();
+        assertThat(problems()).contains("malformed").doesNotContain("heals from its peers", "corrosion restore");
+        a.crash(1);
+        a.start();
+        assertThat(a.process().node().actorId()).isEqualTo(id);
+        assertThat(aside).doesNotExist();
+    }
+
+    @Test
+    void damagedNodesBeginNoClusterAndTakeABackup() throws Exception {
         fillBoth();
         Path backup = a.file().resolveSibling("../backup.db");
         a.process().database().copy(backup, (written, expected) -> true);

@@ -41,7 +41,7 @@ final class OperatorOracle implements Invariant {
 
     private static final String[] TABLES = {"orders", "outbox", "leases"};
     private static final long SNAPSHOT_WINDOW = Duration.ofSeconds(5).toNanos();
-private static final Pattern LOSS = Pattern.compile("was damaged|has lost the versions|was found in place of");
+    private static final Pattern LOSS = Pattern.compile("was damaged|has lost the versions|was found in place of");
     private static final Pattern LEFT_OUT_FILE = Pattern.compile("corrosion\\.db-left-out-\\w+\\.db");
 
     /** Documented rules by which a write may be lost, or an expired row stays. */
@@ -60,8 +60,9 @@ private static final Pattern LOSS = Pattern.compile("was damaged|has lost the ve
         DAMAGED_AND_WARNED,
         /** Only a volume had the write that was set back as a whole, which nothing can tell. */
         VOLUME_SET_BACK,
-/** Two nodes took snapshots just after one of them had deleted a row, and the other has raised it. */
-DELETED_BETWEEN_SNAPSHOTS }
+        /** Two nodes took snapshots just after one of them had deleted a row, and the other has raised it. */
+        DELETED_BETWEEN_SNAPSHOTS
+    }
 
     record RowKey(String table, long id) implements Comparable<RowKey> {
         @Override
@@ -117,8 +118,9 @@ DELETED_BETWEEN_SNAPSHOTS }
     private final Set<String> lossWarnings = new HashSet<>();
 
     private int earlierLossWarnings;
-/** When each snapshot of each run was noticed. */
-private final Map<NodeRun, List<Long>> snapshots = new HashMap<>();
+    /** When each snapshot of each run was noticed. */
+    private final Map<NodeRun, List<Long>> snapshots = new HashMap<>();
+
     private final Map<Excuse, Set<RowKey>> excuses = new EnumMap<>(Excuse.class);
 
     OperatorOracle(World world, FleetFindings findings, Contacts contacts) {
@@ -182,8 +184,10 @@ private final Map<NodeRun, List<Long>> snapshots = new HashMap<>();
                 .map(warning -> process.machine() + warning)
                 .forEach(lossWarnings::add);
         List<Long> installed = snapshots.computeIfAbsent(process, none -> new ArrayList<>());
-while (installed.size() < status.counters().getOrDefault("corrosion.snapshots.installed", 0L)) { installed.add(world.time.now()); }
-if (status.counters().getOrDefault("corrosion.verify.rows.diverged", 0L) > 0) {
+        while (installed.size() < status.counters().getOrDefault("corrosion.snapshots.installed", 0L)) {
+            installed.add(world.time.now());
+        }
+        if (status.counters().getOrDefault("corrosion.verify.rows.diverged", 0L) > 0) {
             findings.add(Check.NO_DIVERGENCE, process.machine() + ": " + status.warnings());
         }
         Map<ActorId, NodeStatus.Versions> versions = status.versions();
@@ -358,7 +362,10 @@ if (status.counters().getOrDefault("corrosion.verify.rows.diverged", 0L) > 0) {
         Map<RowKey, Long> rows = rows(process);
         allOwed().forEach(write -> {
             if (write.value() == DELETED) {
-                if (rows.containsKey(write.key()) && isRaisedMeanwhile(process, write)) { excuse(Excuse.DELETED_BETWEEN_SNAPSHOTS, write.key()); } else if (rows.containsKey(write.key())) { findings.add(Check.STAYS_DELETED, process.machine() + " has the row of " + write);
+                if (rows.containsKey(write.key()) && isRaisedMeanwhile(process, write)) {
+                    excuse(Excuse.DELETED_BETWEEN_SNAPSHOTS, write.key());
+                } else if (rows.containsKey(write.key())) {
+                    findings.add(Check.STAYS_DELETED, process.machine() + " has the row of " + write);
                 }
             } else if (rows.containsKey(write.key())
                     ? rows.getOrDefault(write.key(), -1L) < write.value()
@@ -379,14 +386,22 @@ if (status.counters().getOrDefault("corrosion.verify.rows.diverged", 0L) > 0) {
     }
 
     private boolean isRaisedMeanwhile(NodeRun process, Write deletion) {
-Set<Machine> copied = new HashSet<>();
-snapshots.forEach((run, times) -> {
-if (times.stream().anyMatch(time -> time >= deletion.at() && time - deletion.at() <= SNAPSHOT_WINDOW)) { copied.add(run.machine()); }
-});
-return copied.size() > 1 && copied.contains(deletion.machine())
-&& !process.node().query("SELECT 1 FROM corrosion_changes WHERE \"table\" = '" + deletion.key().table() + "' AND pk = '[" + deletion.key().id() + "]' AND ts LIKE '%/%'").isEmpty();
-}
-private Stream<Write> allOwed() {
+        Set<Machine> copied = new HashSet<>();
+        snapshots.forEach((run, times) -> {
+            if (times.stream().anyMatch(time -> time >= deletion.at() && time - deletion.at() <= SNAPSHOT_WINDOW)) {
+                copied.add(run.machine());
+            }
+        });
+        return copied.size() > 1
+                && copied.contains(deletion.machine())
+                && !process.node()
+                        .query("SELECT 1 FROM corrosion_changes WHERE \"table\" = '"
+                                + deletion.key().table() + "' AND pk = '["
+                                + deletion.key().id() + "]' AND ts LIKE '%/%'")
+                        .isEmpty();
+    }
+
+    private Stream<Write> allOwed() {
         return writes.stream().filter(write -> owed.values().stream().anyMatch(debt -> debt.contains(write)));
     }
 

@@ -26,7 +26,8 @@ class OperatorTest {
 
     /** Seeds that have found a fault, also in earlier versions or when one was planted. */
     private static final long[] FAILED = {20, 29, 30, 53, 66, 100, 105, 181, 424};
-private static final long[] FAILED_WITH_DAMAGE = {94, 107};
+
+    private static final long[] FAILED_WITH_DAMAGE = {94, 107};
 
     private final Path directory;
 
@@ -58,7 +59,10 @@ private static final long[] FAILED_WITH_DAMAGE = {94, 107};
 
     static LongStream damageSeeds() {
         return Seeds.few(
-                "simulation", LongStream.concat(LongStream.rangeClosed(1, Tier.choose(2, 150)), LongStream.of(FAILED_WITH_DAMAGE)).distinct().toArray());
+                "simulation",
+                LongStream.concat(LongStream.rangeClosed(1, Tier.choose(2, 150)), LongStream.of(FAILED_WITH_DAMAGE))
+                        .distinct()
+                        .toArray());
     }
 
     @LongerAtNight

@@ -186,17 +186,26 @@ class DiagnosisTests {
 
         Member formerSelf = new Member(
                 new ActorId(new UUID(1, 4)), "web-1", node.status().address(), Member.State.DOWN, 1, Instant.EPOCH);
-        assertThat(Diagnosis.current(node).findings(with(node.status(), List.of(formerSelf)))) .isEmpty(); }
-@Test
-void missingVersionIsReportedOnlyWhileItsAuthorIsAMember() {
-start(CorrosionOptions.builder());
-await().until(() -> node.status().activity().sync().synced());
-Member author = new Member(new ActorId(new UUID(1, 2)), "web-2", node.status().address(), Member.State.DOWN, 1, Instant.EPOCH);
-Map<ActorId, NodeStatus.Versions> gap = Map.of(author.id(), new NodeStatus.Versions(3, List.of(new NodeStatus.Range(2, 2)), List.of()));
+        assertThat(Diagnosis.current(node).findings(with(node.status(), List.of(formerSelf))))
+                .isEmpty();
+    }
 
-assertThat(Diagnosis.current(node).findings(with(node.status(), List.of(author), gap))).singleElement().asString().contains("has not received all changes");
-assertThat(Diagnosis.current(node).findings(with(node.status(), List.of(), gap))).isEmpty();
-}
+    @Test
+    void missingVersionIsReportedOnlyWhileItsAuthorIsAMember() {
+        start(CorrosionOptions.builder());
+        await().until(() -> node.status().activity().sync().synced());
+        Member author = new Member(
+                new ActorId(new UUID(1, 2)), "web-2", node.status().address(), Member.State.DOWN, 1, Instant.EPOCH);
+        Map<ActorId, NodeStatus.Versions> gap =
+                Map.of(author.id(), new NodeStatus.Versions(3, List.of(new NodeStatus.Range(2, 2)), List.of()));
+
+        assertThat(Diagnosis.current(node).findings(with(node.status(), List.of(author), gap)))
+                .singleElement()
+                .asString()
+                .contains("has not received all changes");
+        assertThat(Diagnosis.current(node).findings(with(node.status(), List.of(), gap)))
+                .isEmpty();
+    }
 
     @Test
     void allUseTheWordsOfSqlForTheStateOfAnInstance() throws Exception {
@@ -339,9 +348,11 @@ assertThat(Diagnosis.current(node).findings(with(node.status(), List.of(), gap))
         return "http://127.0.0.1:" + server.address().getPort();
     }
 
-    private static NodeStatus with(NodeStatus s, List<Member> members) { return with(s, members, s.versions()); }
+    private static NodeStatus with(NodeStatus s, List<Member> members) {
+        return with(s, members, s.versions());
+    }
 
-private static NodeStatus with(NodeStatus s, List<Member> members, Map<ActorId, NodeStatus.Versions> versions) {
+    private static NodeStatus with(NodeStatus s, List<Member> members, Map<ActorId, NodeStatus.Versions> versions) {
         return new NodeStatus(
                 s.actorId(),
                 s.name(),
@@ -351,7 +362,8 @@ private static NodeStatus with(NodeStatus s, List<Member> members, Map<ActorId, 
                 s.databaseBytes(),
                 s.security(),
                 members,
-                s.tables(), versions,
+                s.tables(),
+                versions,
                 s.subscriptions(),
                 s.counters(),
                 s.problems(),

@@ -1,8 +1,8 @@
 package dev.corrosion.node.damage;
 
-import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.node.antientropy.SyncProgress;
+import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.store.Database;
@@ -26,10 +26,10 @@ public final class DamageWatch implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMinutes(10);
 
     /** A large file is checked less often, so that the checks take at most one part in this many of the time. */
-private static final int TIME_SHARE = 100;
+    private static final int TIME_SHARE = 100;
 
-private final Database database;
-private final EventLoop loop;
+    private final Database database;
+    private final EventLoop loop;
     private final MemberView members;
     private final SyncProgress progress;
     private final ExecutorService checks;
@@ -37,13 +37,13 @@ private final EventLoop loop;
     private final AtomicBoolean queued = new AtomicBoolean();
     private final CompletableFuture<Boolean> healable = new CompletableFuture<>();
     private volatile boolean willReopen;
-private volatile long restsUntil;
+    private volatile long restsUntil;
 
     public DamageWatch(NodeContext context, MemberView members, SyncProgress progress) {
         this.database = context.database();
         this.loop = context.loop();
-this.restsUntil = loop.now();
-this.members = members;
+        this.restsUntil = loop.now();
+        this.members = members;
         this.progress = progress;
         this.checks = context.host().newExecutor("check", 1, 1);
         this.stop = context.host().every("check", INTERVAL, this::checkIfRested);
@@ -68,8 +68,13 @@ this.members = members;
         return healable.isDone();
     }
 
-    private void checkIfRested() { if (loop.now() - restsUntil >= 0) { request(false); } }
-private void request(boolean thorough) {
+    private void checkIfRested() {
+        if (loop.now() - restsUntil >= 0) {
+            request(false);
+        }
+    }
+
+    private void request(boolean thorough) {
         if (!isDamaged() && queued.compareAndSet(false, true)) {
             try {
                 checks.execute(() -> check(thorough));
@@ -81,10 +86,14 @@ private void request(boolean thorough) {
 
     private void check(boolean thorough) {
         queued.set(false);
-        if (!isDamaged()) { long begun = loop.now(); database.writerFailure()
-                    .filter(FileCheck::isProof).map(DamageWatch::reason).or(() -> read(thorough).filter(damage -> read(thorough).equals(Optional.of(damage))))
+        if (!isDamaged()) {
+            long begun = loop.now();
+            database.writerFailure()
+                    .filter(FileCheck::isProof)
+                    .map(DamageWatch::reason)
+                    .or(() -> read(thorough).filter(damage -> read(thorough).equals(Optional.of(damage))))
                     .ifPresent(this::found);
-restsUntil = begun + (loop.now() - begun) * TIME_SHARE;
+            restsUntil = begun + (loop.now() - begun) * TIME_SHARE;
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.corrosion.node.damage;
 
-import java.io.OutputStream;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.PreviousIdentity;
@@ -17,6 +16,7 @@ import dev.corrosion.store.DatabaseLock;
 import dev.corrosion.store.FileCheck;
 import dev.corrosion.store.SqlErrors;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -70,8 +70,8 @@ public final class StartCheck {
             DamagedFiles.finishSettingAside(file);
             StartCheck check = new StartCheck(file, incidents);
             check.examine();
-check.confirm();
-check.act(expectsPeers);
+            check.confirm();
+            check.act(expectsPeers);
             return check;
         } catch (IOException e) {
             throw new CorrosionException(
@@ -94,19 +94,24 @@ check.act(expectsPeers);
     }
 
     /** SQLite reports some failed reads as damage. One that lasts also fails a plain read, and one that passes is not found again. */
-private void confirm() throws IOException {
-String first = damage;
-if (first == null) { return; }
-for (Path part : List.of(file, DamagedFiles.with(file, "-wal"))) {
-if (!Files.notExists(part)) { Files.copy(part, OutputStream.nullOutputStream()); }
-}
-damage = null;
-examine();
-if (damage != null && !damage.equals(first)) {
-throw new IOException("two checks disagree (" + first + "; " + damage + "), so the disk may be failing");
-}
-}
-private static long size(Path file) throws IOException {
+    private void confirm() throws IOException {
+        String first = damage;
+        if (first == null) {
+            return;
+        }
+        for (Path part : List.of(file, DamagedFiles.with(file, "-wal"))) {
+            if (!Files.notExists(part)) {
+                Files.copy(part, OutputStream.nullOutputStream());
+            }
+        }
+        damage = null;
+        examine();
+        if (damage != null && !damage.equals(first)) {
+            throw new IOException("two checks disagree (" + first + "; " + damage + "), so the disk may be failing");
+        }
+    }
+
+    private static long size(Path file) throws IOException {
         return Files.exists(file) ? Files.size(file) : 0;
     }
 
