@@ -162,6 +162,7 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
     void failed(SQLException failure) {
         damageSigns.report(failure);
     }
+
     /** Starts to look for idle connections, until none are borrowed. */
     private void scheduleIdleCheck() {
         if (!closed && !borrowed.isEmpty() && checkScheduled.compareAndSet(false, true)) {

@@ -62,6 +62,7 @@ final class IdentityRenewal implements MemberRuns.Listener {
     boolean isGivenUp() {
         return givenUp;
     }
+
     /** Returns why writes are refused, if they are. */
     Optional<String> refusal() {
         return givenUp && !willReopen ? Optional.of(REFUSAL) : Optional.empty();

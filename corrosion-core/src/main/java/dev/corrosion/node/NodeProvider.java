@@ -57,6 +57,7 @@ public final class NodeProvider implements CorrosionProvider {
     public static boolean isDamage(Throwable failure) {
         return SqlErrors.isDamaged(failure);
     }
+
     /** See {@link StoredSchema#read}. */
     public static List<CorrosionOptions.SchemaSource> storedSchema(Path database) {
         return StoredSchema.read(database);

@@ -67,6 +67,7 @@ final class Checkpointer {
     private int unflushed;
     private long due = nextAfter(0);
     private long last;
+
     /** Whether the last checkpoint has moved all of the WAL into the file. */
     private boolean complete;
 

@@ -44,6 +44,7 @@ public interface ConnectionSetup {
 
     /** Called after a checkpoint that has moved all of the WAL into the file, except for the last one; outside a transaction. */
     default void checkpointed(Connection connection) throws SQLException {}
+
     /** Called before the connection is closed in an orderly way, outside a transaction. */
     default void closing(Connection connection) throws SQLException {}
 

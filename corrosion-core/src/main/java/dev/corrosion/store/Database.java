@@ -152,6 +152,7 @@ public interface Database extends AutoCloseable {
 
     /** Ends the writer thread, since writes would spread this damage. Does not block. */
     void endWrites(String damage);
+
     /** Returns {@link DatabaseLoad#diskError}, without asking the file system. */
     Optional<String> diskError();
 

@@ -59,6 +59,7 @@ public final class FileCheck {
     public static boolean isProof(Throwable writerFailure) {
         return writerFailure instanceof FileLostException && SqlErrors.isDamaged(writerFailure);
     }
+
     /** Opens a database so that neither it nor its WAL can change. The file must not be empty, or SQLite deletes the WAL. */
     public static Connection openUnchanged(Path file) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
@@ -73,6 +74,7 @@ public final class FileCheck {
         config.setReadOnly(true);
         return config.createConnection("jdbc:sqlite:" + file.toUri() + "?immutable=1");
     }
+
     /** Makes a connection of {@link #openUnchanged} read as much as it can of a file that is too short or has a damaged schema. */
     public static void tolerateDamage(Connection connection) throws SQLException {
         PlainSql.execute(connection, List.of("PRAGMA writable_schema = ON", "PRAGMA cell_size_check = ON"));

@@ -121,6 +121,7 @@ final class MainFile {
         }
         return true;
     }
+
     /** The counter stays the same between two checkpoints of another program, while pages are added or freed. */
     private boolean differsOnlyInAllocation(ByteBuffer now) {
         int rest = HEADER_BYTES - AFTER_FREE_LIST;

@@ -97,14 +97,17 @@ public final class SqlErrors {
     public static boolean isCausedByStatement(SQLException e) {
         return isCausedByRow(e) || code(e) == LOCKED || code(e) == MISUSE;
     }
+
     /** Returns whether reading a damaged file has failed for what it contains or lacks, so that another attempt would not help. */
     public static boolean isCausedByContent(SQLException e) {
         return isDamage(e) || isCausedByRow(e) || code(e) == READ_ONLY; // a missing entry would have to be written
     }
+
     /** Returns the error for damage that SQLite cannot notice. */
     public static SQLException damage(String reason) {
         return new SQLException(reason, null, CORRUPT);
     }
+
     /** Returns the message of SQLite. */
     public static String reason(SQLException e) {
         return SqliteMessages.reason(e);

@@ -156,6 +156,7 @@ public final class SyncStateMachine {
     public void healing(Optional<String> reason) {
         healing = reason;
     }
+
     /** Takes the votes of absent members. */
     public void dismiss(Predicate<ActorId> members) {
         quorum.dismiss(members);

@@ -244,6 +244,7 @@ class LongAbsenceTest {
                     });
         }
     }
+
     /** Broadcasts carry a version as it was written: through the relays of a large cluster, or late from a slow disk. */
     @ParameterizedTest
     @CsvSource({"20, 2", "3, 3000"})

@@ -109,6 +109,7 @@ final class OperatorOracle implements Invariant {
     private final Map<RowKey, Long> saved = new HashMap<>();
 
     private final Set<Path> savedFiles = new HashSet<>();
+
     /** Writes that only damaged volumes owed. A ledger that was set back may list their numbers, so only their values count. */
     private final Set<Write> damaged = new LinkedHashSet<>();
 
@@ -118,6 +119,7 @@ final class OperatorOracle implements Invariant {
     private final Set<String> lossWarnings = new HashSet<>();
 
     private int earlierLossWarnings;
+
     /** When each snapshot of each run was noticed. */
     private final Map<NodeRun, List<Long>> snapshots = new HashMap<>();
 

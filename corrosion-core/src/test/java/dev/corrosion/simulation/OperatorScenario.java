@@ -339,6 +339,7 @@ final class OperatorScenario {
             cluster.oracle.checkLosses(cluster.node(victims.get(0)), leavesTrace);
         }
     }
+
     /** One clock is wrong while nodes restart. */
     private void wrongClock() {
         if (!cluster.settle()) {

@@ -224,6 +224,7 @@ public record NodeStatus(
                 .forEach(former::remove);
         return former.values().stream().mapToLong(Versions::missing).sum();
     }
+
     /** See {@link Corrosion#unavailable}. The reason is also the first of the {@link #warnings}. */
     public Optional<String> unavailable() {
         return activity.sync().unavailable();

@@ -184,6 +184,7 @@ final class ActorFile implements AutoCloseable {
             write(content.withMembers(members), false);
         }
     }
+
     /** Reserves versions up to this one. On disk when this returns. */
     synchronized void reserve(long version) throws IOException {
         write(content.with(version, content.announced(), false), true);

@@ -183,6 +183,7 @@ public final class OwnActor {
     public void hasMembers(boolean members) {
         versions.hasMembers(members);
     }
+
     /** Notes that a peer knows of no copy of this database, which moves the {@link #fork} of the next run. Any thread. */
     public void checked() {
         versions.checked();

@@ -61,6 +61,7 @@ public final class Recorder {
         own.noteVersion();
         return version;
     }
+
     /** Keeps the triggers of the schema from firing until {@link #finish}. The writes are recorded all the same. */
     public void skipTriggers() {
         local.skipTriggers();

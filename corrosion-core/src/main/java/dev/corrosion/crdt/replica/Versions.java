@@ -128,6 +128,7 @@ final class Versions {
             }
         }
     }
+
     /** See {@link OwnActor#fork}. */
     long fork() {
         return fork;

@@ -84,6 +84,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
                                     + Objects.requireNonNullElse(e.getCause(), e));
         }
     }
+
     /** A refusal, a stop and a failing disk are planned for, and are shown elsewhere if they last. */
     private static boolean isUnplanned(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

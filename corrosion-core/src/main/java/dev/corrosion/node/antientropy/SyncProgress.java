@@ -186,6 +186,7 @@ public final class SyncProgress {
             update();
         });
     }
+
     /** Decides anew, because the seed nodes may have changed. Any thread. */
     public void refresh() {
         context.loop().execute(this::update);

@@ -84,6 +84,7 @@ public final class MemberStore {
             put(connection, member, null, now);
         }
     }
+
     /** Replaces the members in one database with those of another. */
     public static void copy(Connection from, Connection to) throws SQLException {
         PlainSql.execute(to, "DELETE FROM " + TABLE);

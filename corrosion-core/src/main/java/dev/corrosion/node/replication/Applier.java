@@ -106,6 +106,7 @@ public final class Applier {
     public void saveReplacedRowsWith(BiConsumer<Connection, List<ReplacedRow>> saver) {
         this.saver = saver;
     }
+
     /** Result of a batch. */
     static final class Outcome {
         private final ApplyTransaction transaction;
