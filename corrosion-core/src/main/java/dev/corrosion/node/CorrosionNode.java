@@ -58,7 +58,6 @@ import dev.corrosion.node.time.ClockSkew;
 import dev.corrosion.node.time.RowExpiry;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.verify.Verifier;
-import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.Statements;
@@ -94,9 +93,6 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
 
     private static final int LEAVE_TIMEOUT_SECONDS = 2;
     private static final int LAST_WRITE_SECONDS = 10;
-
-    /** A migration may copy whole tables. */
-    private static final Duration MIGRATION_TIMEOUT = Duration.ofMinutes(10);
 
     private final CorrosionOptions options;
     private final NodeContext context;
@@ -268,7 +264,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
         if (state.unfinished() != null) {
             parts.identity().complete(state.unfinished(), () -> syncState().isCurrent());
         }
-        followTableOptions();
+        reload().followTableOptions();
         log.debug(
                 "Node {} ({}) listens on {}",
                 options.name(),
@@ -280,11 +276,6 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
     CorrosionNode awaitStart() {
         context.host().await(membership.started(), Duration.ofSeconds(5));
         return this;
-    }
-
-    private void followTableOptions() {
-        parts.clocks().schemaChanged();
-        parts.expiry().schemaChanged();
     }
 
     @Override
@@ -452,27 +443,12 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
     @Override
     public SchemaPlan migrate(List<SchemaSource> schema, boolean allowDestructive) {
         requireOpen();
-        CompletableFuture<SchemaPlan> plan = new CompletableFuture<>();
-        Futures.join(replication
-                .writer()
-                .writeAlone(
-                        connection -> {
-                            plan.complete(SchemaMigration.reload(
-                                    connection,
-                                    context.replica().schema(),
-                                    schema,
-                                    allowDestructive,
-                                    options.application(),
-                                    context.clock().instant()));
-                            context.schema().set(List.copyOf(schema));
-                            subscriptions.changed(context.replica().tables().stream()
-                                    .map(ReplicatedTable::name)
-                                    .collect(Collectors.toSet()));
-                        },
-                        MIGRATION_TIMEOUT));
-        antiEntropy.tables().migrated();
-        followTableOptions();
-        return plan.join();
+        SchemaReload reload = reload();
+        return reload.finish(Futures.join(reload.submit(schema, allowDestructive)));
+    }
+
+    SchemaReload reload() {
+        return new SchemaReload(parts);
     }
 
     @Override

@@ -8,9 +8,11 @@ import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.query.Cause;
 import dev.corrosion.query.ChangedRows;
 import dev.corrosion.query.Evaluation;
+import dev.corrosion.query.QueryEngine;
 import dev.corrosion.query.ResultChange;
 import dev.corrosion.query.ResultRow;
 import dev.corrosion.query.WrittenRow;
+import dev.corrosion.query.plan.QueryAnalysis;
 import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.store.Database;
 import dev.corrosion.subscription.Subscriber.State;
@@ -36,7 +38,7 @@ final class SharedQuery {
     private final QueryIdentity identity;
     private final Statement statement;
     private final Evaluation evaluation;
-    private final ReadSet readSet;
+
     private final Delivery delivery;
     private final KeptChanges kept;
     private final SubscriptionMeter meter;
@@ -44,6 +46,9 @@ final class SharedQuery {
 
     /** For a durable query, replaced by the stored state when it is {@link #start started}. */
     private volatile State state;
+
+    /** Analysis by which changes are passed to this query. That of the evaluation follows when it runs. */
+    private volatile QueryAnalysis routedBy;
 
     private @Nullable Stored stored;
     private long lastChangeId;
@@ -85,7 +90,7 @@ final class SharedQuery {
         this.identity = identity;
         this.statement = statement;
         this.evaluation = evaluation;
-        this.readSet = evaluation.analysis().readSet();
+        this.routedBy = evaluation.analysis();
         this.delivery = delivery;
         this.kept = kept;
         this.meter = meter;
@@ -109,9 +114,14 @@ final class SharedQuery {
         return statement;
     }
 
-    /** Returns the tables that the query reads; the schema of a running node does not change. */
+    /** Returns the tables whose changes are passed to this query. */
     ReadSet readSet() {
-        return readSet;
+        return routedBy.readSet();
+    }
+
+    /** Finds out what the query reads under the schema of this snapshot. On the thread that passes the changes. */
+    void followSchema(QueryEngine engine, Connection snapshot) throws SQLException {
+        routedBy = engine.current(snapshot, statement, routedBy);
     }
 
     Evaluation evaluation() {
@@ -348,7 +358,7 @@ final class SharedQuery {
         Cost known = cost;
         return new NodeStatus.Subscription(
                 statement.sql(),
-                List.copyOf(readSet.tables()),
+                List.copyOf(readSet().tables()),
                 known.rows(),
                 state.log().lastId(),
                 evaluation.tier(),

@@ -17,6 +17,7 @@ import dev.corrosion.internal.Threads;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.query.Evaluation;
 import dev.corrosion.query.QueryEngine;
+import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.Statements;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -145,7 +147,7 @@ public final class Subscriptions implements AutoCloseable {
                 setting.pause(),
                 setting.meter());
         this.feed = new ChangeFeed(setting.clock());
-        this.following = new QueryUpdater(engine, feed, updates, setting.applied());
+        this.following = new QueryUpdater(engine, feed, updates, setting.applied(), this::requireObserved);
         this.observed = setting.observed();
         this.ids = setting.ids();
         this.executors = List.of(setting.quick(), setting.slow());
@@ -205,7 +207,14 @@ public final class Subscriptions implements AutoCloseable {
         }
         return Flux.<TableUpdate>create(
                         sink -> {
-                            Consumer<TableUpdate> listener = sink::next;
+                            Consumer<TableUpdate> listener = update -> {
+                                if (update.type() != TableUpdate.Type.ANY || observed.test(name)) {
+                                    sink.next(update);
+                                } else {
+                                    sink.error(
+                                            new CorrosionException("the replicated table " + table + " was dropped"));
+                                }
+                            };
                             updates.add(name, listener);
                             sink.onDispose(() -> updates.remove(name, listener));
                         },
@@ -245,6 +254,21 @@ public final class Subscriptions implements AutoCloseable {
     /** Records a change of these tables without a version. Any thread. */
     public void changed(Set<String> tables) {
         committed(Commit.whole(tables, null));
+    }
+
+    /**
+     * Records a change of the schema, with which any row of these tables may have changed. Every query is checked, since a
+     * view may now read other tables. On the writer thread, after the commit.
+     */
+    public void schemaChanged(Set<String> tables) {
+        if (queries.isEmpty() && updates.tables().isEmpty()) {
+            return;
+        }
+        Set<String> changed = new TreeSet<>(tables);
+        changed.add(ReadSet.SCHEMA);
+        updates.tables().stream().filter(observed.negate()).forEach(changed::add);
+        feed.committed(Commit.whole(changed, null));
+        following.changed();
     }
 
     public List<NodeStatus.Subscription> status() {
@@ -333,14 +357,18 @@ public final class Subscriptions implements AutoCloseable {
     private Evaluation evaluation(Statement statement) {
         Evaluation evaluation =
                 engine.database().read(connection -> engine.queries().evaluation(connection, statement));
-        for (String table : evaluation.analysis().readSet().tables()) {
+        requireObserved(evaluation.analysis().readSet());
+        return evaluation;
+    }
+
+    private void requireObserved(ReadSet read) {
+        for (String table : read.tables()) {
             if (!observed.test(table)) {
                 throw new CorrosionException(
                         "the query reads " + table
                                 + ", which is not a replicated table, so its changes cannot be observed: declare it in the schema");
             }
         }
-        return evaluation;
     }
 
     private SharedQuery make(QueryIdentity identity, Statement statement, Evaluation evaluation) {

@@ -7,6 +7,7 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeMetric;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
+import dev.corrosion.SchemaPlan;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
@@ -110,6 +111,13 @@ public final class SimulatedNode {
 
     public CompletableFuture<WriteResult> write(List<Statement> statements) {
         return node.submit(statements);
+    }
+
+    /** Reloads the schema, and allows destructive steps. */
+    public CompletableFuture<SchemaPlan> migrate(String schema) {
+        SchemaReload reload = node.reload();
+        return reload.submit(List.of(new CorrosionOptions.SchemaSource("reloaded", schema)), true)
+                .thenApply(reload::finish);
     }
 
     public List<Row> query(String sql) {

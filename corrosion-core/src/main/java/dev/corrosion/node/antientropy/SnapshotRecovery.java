@@ -109,7 +109,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
         replication.contentReplaced();
         context.loop().execute(() -> replication.queue().submit(new ApplyEvent.Tick()));
         context.counters().rowsLeftOut.add(result.leftOut());
-        subscriptions.changed(
+        subscriptions.schemaChanged(
                 context.replica().tables().stream().map(ReplicatedTable::name).collect(Collectors.toSet()));
         if (result.recorded() > 0) {
             replication.publish(result.recorded(), null);
