@@ -1,5 +1,7 @@
 package dev.corrosion.subscription;
 
+import dev.corrosion.internal.ResultHandover;
+import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
@@ -52,6 +54,7 @@ final class SharedQuery {
 
     private @Nullable Stored stored;
     private long lastChangeId;
+private @Nullable List<RowSnapshot> lastResult;
 
     /** For the status. Written on the query's executor. */
     private volatile Cost cost = new Cost(0, 0, 0);
@@ -340,6 +343,19 @@ final class SharedQuery {
     void end() {
         state.log().end();
         delivery.end();
+    }
+
+    /** Passes on the result, if the log leads up to it. No thread may work on this query any more. */
+    synchronized void handOver(ResultHandover handover) {
+        if (failure != null || subscribers.isEmpty() || state.log().lastId() != lastChangeId) {
+            return;
+        }
+        if (lastResult == null) {
+            lastResult = evaluation.rows().stream()
+                    .map(row -> new RowSnapshot(row.id(), row.row()))
+                    .toList();
+        }
+        handover.endsWith(lastResult);
     }
 
     /** Ends the query with an error for all subscribers. On the query's executor. */

@@ -1,5 +1,6 @@
 package dev.corrosion.subscription;
 
+import dev.corrosion.internal.ResultHandover;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
@@ -91,6 +92,10 @@ public final class Subscriptions implements AutoCloseable {
     private final Sinks.Empty<Void> closing = Sinks.empty();
 
     private volatile boolean closed;
+    
+    /** Whether all threads have ended after the close, so that no result changes any more. */
+    private volatile boolean finished;
+
     private volatile long refusals;
 
     /**
@@ -162,7 +167,12 @@ public final class Subscriptions implements AutoCloseable {
      */
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
         Flux<SubscriptionEvent> events = open(statement, options, (query, sink) -> {
-            EventSubscriber subscriber = new EventSubscriber(sink, options);
+            Optional<ResultHandover> handover = sink.contextView().getOrEmpty(ResultHandover.class);
+            EventSubscriber subscriber = new EventSubscriber(sink, options, handover.isEmpty() ? null : () -> {
+                if (finished) {
+                    query.handOver(handover.get());
+                }
+            });
             sink.onRequest(n -> subscriber.wake());
             return subscriber;
         });
@@ -296,10 +306,12 @@ public final class Subscriptions implements AutoCloseable {
     public void close() {
         closed = true;
         closing.tryEmitEmpty();
-        List.copyOf(all).forEach(Subscriber::completed);
+        List.copyOf(all).stream().filter(subscriber -> !subscriber.goesOn()).forEach(Subscriber::completed);
         executors.forEach(ExecutorService::shutdown);
         executors.forEach(executor -> Threads.awaitOrInterrupt(executor, 5));
         journals.close();
+finished = executors.stream().allMatch(ExecutorService::isTerminated);
+List.copyOf(all).stream().filter(Subscriber::goesOn).forEach(Subscriber::completed);
     }
 
     private interface Making<E> {

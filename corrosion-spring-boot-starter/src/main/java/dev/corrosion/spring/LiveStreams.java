@@ -16,6 +16,8 @@ import reactor.core.publisher.Sinks;
  * graceful shutdown until its timeout. If the web server belongs to a child context, streams are also completed when
  * that context is closed.
  *
+ * <p>A pause of the context, as for a new actor ID, does not end them: they go on with the node that is opened after it.
+ *
  * <p>A context may be stopped and started again; streams that are subscribed to after the restart live until the next
  * stop.
  */
@@ -33,7 +35,8 @@ public final class LiveStreams implements SmartLifecycle, ApplicationListener<Co
 
     /** Returns the stream, completed at the latest when the application begins to stop. */
     public <T> Flux<T> untilStop(Flux<T> stream) {
-        return stream.takeUntilOther(Mono.defer(this::nextStop));
+        // The entry tells subscriptions that they may outlast their node, since they are ended here.
+        return stream.contextWrite(context -> context.put(LiveStreams.class, this)).takeUntilOther(Mono.defer(this::nextStop));
     }
 
     private synchronized Mono<Void> nextStop() {
@@ -91,6 +94,11 @@ public final class LiveStreams implements SmartLifecycle, ApplicationListener<Co
     }
 
     @Override
+public boolean isPauseable() {
+return false;
+}
+
+@Override
     public boolean isRunning() {
         return running;
     }

@@ -1,5 +1,9 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
+import dev.corrosion.spring.LiveStreams;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
 import dev.corrosion.internal.RenewableIdentity;
 import java.time.Duration;
 import java.util.Comparator;
@@ -26,7 +30,8 @@ final class IdentityRenewer implements ApplicationListener<ApplicationEvent> {
     private static final Duration RETRY = Duration.ofSeconds(5);
 
     private final ConfigurableApplicationContext context;
-    private final AtomicBoolean due = new AtomicBoolean();
+    private final List<RestartableCorrosion> nodes = new CopyOnWriteArrayList<>();
+private final AtomicBoolean due = new AtomicBoolean();
 
     /** Whether the start is over, which would fail if it found the node closed. */
     private volatile boolean started;
@@ -36,6 +41,9 @@ final class IdentityRenewer implements ApplicationListener<ApplicationEvent> {
     }
 
     <T extends RenewableIdentity> T watch(T node) {
+if (node instanceof RestartableCorrosion restartable) {
+nodes.add(restartable);
+}
         node.whenRenewalIsDue(() -> {
             due.set(true);
             renewInBackground();
@@ -88,10 +96,11 @@ final class IdentityRenewer implements ApplicationListener<ApplicationEvent> {
             // Servers of Corrosion outlast a pause, but their sessions must end with the node.
             context.getBeansOfType(SmartLifecycle.class, false, false).values().stream()
                     .filter(bean -> bean.getClass().getName().startsWith("dev.corrosion."))
-                    .filter(bean -> !bean.isPauseable() && bean.isRunning())
+                    .filter(bean -> !bean.isPauseable() && bean.isRunning() && !(bean instanceof LiveStreams))
                     .sorted(Comparator.comparingInt(SmartLifecycle::getPhase).reversed())
                     .forEach(SmartLifecycle::stop);
-            context.pause();
+            nodes.forEach(RestartableCorrosion::beforeRenewal);
+context.pause();
             context.restart();
             return true;
         } catch (RuntimeException e) {
