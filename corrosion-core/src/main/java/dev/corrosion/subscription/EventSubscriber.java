@@ -57,8 +57,8 @@ final class EventSubscriber implements Subscriber {
     private static final int CHANGES = 2;
 
     EventSubscriber(FluxSink<SubscriptionEvent> sink, SubscriptionOptions options, @Nullable Runnable handOver) {
-this.handOver = handOver;
-this.sink = sink;
+        this.handOver = handOver;
+        this.sink = sink;
         this.options = options;
     }
 
@@ -140,11 +140,11 @@ this.sink = sink;
     }
 
     @Override
-public boolean goesOn() {
-return handOver != null;
-}
+    public boolean goesOn() {
+        return handOver != null;
+    }
 
-@Override
+    @Override
     public boolean isLive() {
         return false;
     }
@@ -191,11 +191,11 @@ return handOver != null;
                 sink.next(event);
             } else {
                 if (ended) {
-if (handOver != null) {
-handOver.run();
-}
-sink.complete();
-}
+                    if (handOver != null) {
+                        handOver.run();
+                    }
+                    sink.complete();
+                }
                 return;
             }
         }

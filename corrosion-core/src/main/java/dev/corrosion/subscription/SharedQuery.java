@@ -1,12 +1,12 @@
 package dev.corrosion.subscription;
 
-import dev.corrosion.internal.ResultHandover;
-import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent.RowChange;
+import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionLostException;
+import dev.corrosion.internal.ResultHandover;
 import dev.corrosion.query.Cause;
 import dev.corrosion.query.ChangedRows;
 import dev.corrosion.query.Evaluation;
@@ -54,7 +54,7 @@ final class SharedQuery {
 
     private @Nullable Stored stored;
     private long lastChangeId;
-private @Nullable List<RowSnapshot> lastResult;
+    private @Nullable List<RowSnapshot> lastResult;
 
     /** For the status. Written on the query's executor. */
     private volatile Cost cost = new Cost(0, 0, 0);

@@ -1,6 +1,5 @@
 package dev.corrosion.subscription;
 
-import dev.corrosion.internal.ResultHandover;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
@@ -14,6 +13,7 @@ import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.TableUpdate;
+import dev.corrosion.internal.ResultHandover;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.query.Evaluation;
@@ -92,7 +92,7 @@ public final class Subscriptions implements AutoCloseable {
     private final Sinks.Empty<Void> closing = Sinks.empty();
 
     private volatile boolean closed;
-    
+
     /** Whether all threads have ended after the close, so that no result changes any more. */
     private volatile boolean finished;
 
@@ -168,11 +168,16 @@ public final class Subscriptions implements AutoCloseable {
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
         Flux<SubscriptionEvent> events = open(statement, options, (query, sink) -> {
             Optional<ResultHandover> handover = sink.contextView().getOrEmpty(ResultHandover.class);
-            EventSubscriber subscriber = new EventSubscriber(sink, options, handover.isEmpty() ? null : () -> {
-                if (finished) {
-                    query.handOver(handover.get());
-                }
-            });
+            EventSubscriber subscriber = new EventSubscriber(
+                    sink,
+                    options,
+                    handover.isEmpty()
+                            ? null
+                            : () -> {
+                                if (finished) {
+                                    query.handOver(handover.get());
+                                }
+                            });
             sink.onRequest(n -> subscriber.wake());
             return subscriber;
         });
@@ -310,8 +315,8 @@ public final class Subscriptions implements AutoCloseable {
         executors.forEach(ExecutorService::shutdown);
         executors.forEach(executor -> Threads.awaitOrInterrupt(executor, 5));
         journals.close();
-finished = executors.stream().allMatch(ExecutorService::isTerminated);
-List.copyOf(all).stream().filter(Subscriber::goesOn).forEach(Subscriber::completed);
+        finished = executors.stream().allMatch(ExecutorService::isTerminated);
+        List.copyOf(all).stream().filter(Subscriber::goesOn).forEach(Subscriber::completed);
     }
 
     private interface Making<E> {

@@ -153,7 +153,7 @@ public final class LocalWriter {
         return writeAlone(body, () -> {}, timeout);
     }
 
-    /** @param committed runs on the writer thread, as part of the commit */
+    /** Also runs {@code committed} on the writer thread, as part of the commit. */
     public CompletableFuture<WriteResult> writeAlone(
             TransactionRunner.Body body, Runnable committed, Duration timeout) {
         beforeWrite.run();

@@ -1,12 +1,12 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
-import dev.corrosion.spring.LiveStreams;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.List;
 import dev.corrosion.internal.RenewableIdentity;
+import dev.corrosion.spring.LiveStreams;
+import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +31,7 @@ final class IdentityRenewer implements ApplicationListener<ApplicationEvent> {
 
     private final ConfigurableApplicationContext context;
     private final List<RestartableCorrosion> nodes = new CopyOnWriteArrayList<>();
-private final AtomicBoolean due = new AtomicBoolean();
+    private final AtomicBoolean due = new AtomicBoolean();
 
     /** Whether the start is over, which would fail if it found the node closed. */
     private volatile boolean started;
@@ -41,9 +41,9 @@ private final AtomicBoolean due = new AtomicBoolean();
     }
 
     <T extends RenewableIdentity> T watch(T node) {
-if (node instanceof RestartableCorrosion restartable) {
-nodes.add(restartable);
-}
+        if (node instanceof RestartableCorrosion restartable) {
+            nodes.add(restartable);
+        }
         node.whenRenewalIsDue(() -> {
             due.set(true);
             renewInBackground();
@@ -100,7 +100,7 @@ nodes.add(restartable);
                     .sorted(Comparator.comparingInt(SmartLifecycle::getPhase).reversed())
                     .forEach(SmartLifecycle::stop);
             nodes.forEach(RestartableCorrosion::beforeRenewal);
-context.pause();
+            context.pause();
             context.restart();
             return true;
         } catch (RuntimeException e) {

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
-import dev.corrosion.SubscriptionEvent.Type;
+import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.TableUpdate;
@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.reactivestreams.Subscription;
@@ -89,8 +90,8 @@ class RenewedStreamsTests {
                 assertThat(live).hasValue(List.of(new Item(1, 2)));
                 assertThat(changes)
                         .containsExactly(
-                                new Change<>(Type.INSERT, new Item(1, 1), null),
-                                new Change<>(Type.UPDATE, new Item(1, 2), new Item(1, 1)));
+                                new Change<>(SubscriptionEvent.Type.INSERT, new Item(1, 1), null),
+                                new Change<>(SubscriptionEvent.Type.UPDATE, new Item(1, 2), new Item(1, 1)));
                 assertThat(updates).contains(TableUpdate.Type.ANY);
             });
             context.stop();
@@ -108,11 +109,12 @@ class RenewedStreamsTests {
             renew(context.getSourceApplicationContext());
 
             await().untilAsserted(
-                    () -> assertThat(ends).hasSize(2).hasOnlyElementsOfType(SubscriptionLostException.class));
+                            () -> assertThat(ends).hasSize(2).hasOnlyElementsOfType(SubscriptionLostException.class));
         });
     }
 
     /** Rows change while the context is paused, and slow subscribers are anywhere in their events when it happens. */
+    @Tag("long")
     @Test
     void subscribersEqualTheirQueryAfterPauses() {
         runner.run(context -> {
@@ -124,7 +126,8 @@ class RenewedStreamsTests {
             for (int pause = 0; pause < 3; pause++) {
                 for (SubscriptionOptions options :
                         List.of(SubscriptionOptions.DEFAULT, SubscriptionOptions.DEFAULT.durable())) {
-                    copies.add(template.subscribe(Item.class, Statement.of(QUERY), options).subscribeWith(new Copy()));
+                    copies.add(template.subscribe(Item.class, Statement.of(QUERY), options)
+                            .subscribeWith(new Copy()));
                 }
                 copies.forEach(copy -> copy.request(1L + random.nextInt(400)));
                 await().until(() -> copies.stream().noneMatch(copy -> copy.rows.isEmpty()));
@@ -141,10 +144,11 @@ class RenewedStreamsTests {
                 source.restart();
             }
             write(template.corrosion(), random);
-            copies.forEach(Copy::requestUnbounded);
 
-            List<Item> expected = template.query(Item.class, QUERY).collectList().block();
+            List<Item> expected =
+                    template.query(Item.class, QUERY).collectList().block();
             await().untilAsserted(() -> {
+                copies.forEach(copy -> copy.request(200));
                 assertThat(ends).isEmpty();
                 assertThat(copies).allSatisfy(copy -> assertThat(copy.rows.values())
                         .containsExactlyInAnyOrderElementsOf(expected));
@@ -173,11 +177,14 @@ class RenewedStreamsTests {
 
         @Override
         protected void hookOnNext(LiveEvent<Item> event) {
+            assertThat(Thread.currentThread().getName())
+                    .as("not the thread that requests")
+                    .startsWith("corrosion-");
             if (event instanceof LiveEvent.Existing<Item> row) {
                 assertThat(rows.put(row.rowId(), row.value())).isNull();
             } else if (event instanceof LiveEvent.Changed<Item> changed) {
                 Change<Item> change = changed.change();
-                if (change.type() == Type.DELETE) {
+                if (change.type() == SubscriptionEvent.Type.DELETE) {
                     assertThat(rows.remove(changed.rowId())).isEqualTo(change.value());
                 } else {
                     assertThat(rows.put(changed.rowId(), change.value())).isEqualTo(change.old());

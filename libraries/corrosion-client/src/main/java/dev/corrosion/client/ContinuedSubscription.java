@@ -1,6 +1,5 @@
 package dev.corrosion.client;
 
-
 import dev.corrosion.Corrosion;
 import dev.corrosion.Internal;
 import dev.corrosion.Statement;
@@ -11,6 +10,7 @@ import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.ResultHandover;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import reactor.core.publisher.Flux;
 
 /**
  * One subscription on consecutive nodes of this process. As with another agent, the next node's result arrives as a difference,
- * after another {@link Columns}. Rows are kept only from the second node on.
+ * after another {@link SubscriptionEvent.Columns}. Rows are kept only from the second node on.
  */
 @Internal
 public final class ContinuedSubscription {
@@ -54,6 +54,7 @@ public final class ContinuedSubscription {
         arriving.clear();
         return node.subscribe(statement, new SubscriptionOptions(options.onLag(), null, null, options.isDurable()))
                 .concatMapIterable(event -> translate(event, rows, key), PREFETCH)
+                .publishOn(Pool.elastic(), PREFETCH) // demand may come from an event loop
                 .contextWrite(context -> context.put(ResultHandover.class, onlyWholeSteps));
     }
 

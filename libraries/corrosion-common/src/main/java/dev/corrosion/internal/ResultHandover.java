@@ -1,6 +1,5 @@
 package dev.corrosion.internal;
 
-
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import java.util.List;
 

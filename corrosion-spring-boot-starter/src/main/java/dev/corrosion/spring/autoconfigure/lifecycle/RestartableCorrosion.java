@@ -1,11 +1,5 @@
 package dev.corrosion.spring.autoconfigure.lifecycle;
 
-import dev.corrosion.client.ContinuedSubscription;
-import dev.corrosion.spring.LiveStreams;
-import dev.corrosion.SubscriptionLostException;
-import reactor.core.publisher.Mono;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.lang.ref.WeakReference;
 import dev.corrosion.AcknowledgedWrite;
 import dev.corrosion.Acknowledgement;
 import dev.corrosion.ActorId;
@@ -22,15 +16,21 @@ import dev.corrosion.Row;
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
+import dev.corrosion.client.ContinuedSubscription;
 import dev.corrosion.internal.ClusterExit;
 import dev.corrosion.internal.IncidentLog;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.RenewableIdentity;
+import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.WriteSubmitter;
+import dev.corrosion.spring.LiveStreams;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -48,6 +49,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
@@ -63,7 +65,13 @@ import reactor.core.publisher.Sinks;
  * LiveStreams} ends them. Otherwise they complete when the node is closed, or fail if that is for a new actor ID.
  */
 public final class RestartableCorrosion
-        implements Corrosion, WriteSubmitter, ClusterExit, IncidentLog, RenewableIdentity, SmartLifecycle {
+        implements Corrosion,
+                WriteSubmitter,
+                ClusterExit,
+                IncidentLog,
+                RenewableIdentity,
+                SpooledRows.Source,
+                SmartLifecycle {
 
     private final Supplier<Corrosion> opener;
     private final BooleanSupplier endsForGood;
@@ -71,7 +79,7 @@ public final class RestartableCorrosion
     private final RestartableOperations operations =
             new RestartableOperations(() -> current().operations());
     private volatile @Nullable Corrosion node;
-    
+
     /** The last node that was closed for a new actor ID. Weak, since it has the results of its subscriptions. */
     private volatile WeakReference<@Nullable Corrosion> renewed = new WeakReference<>(null);
 
@@ -219,9 +227,10 @@ public final class RestartableCorrosion
         return nodes.asFlux()
                 .onBackpressureLatest()
                 .concatMap(
-                        now -> now.map(open -> Flux.defer(() -> source.apply(open))
-                                        .onErrorComplete(e -> !open.equals(node)))
-                                .orElseGet(Flux::empty), 1);
+                        now -> now.map(open ->
+                                        Flux.defer(() -> source.apply(open)).onErrorComplete(e -> !open.equals(node)))
+                                .orElseGet(Flux::empty),
+                        1);
     }
 
     @Override
@@ -260,13 +269,19 @@ public final class RestartableCorrosion
     }
 
     @Override
+    public void query(Statement statement, SpooledRows rows) {
+        rows.fill(current(), statement);
+    }
+
+    @Override
     public void forEachRow(Statement statement, Consumer<Row> action) {
         current().forEachRow(statement, action);
     }
 
     @Override
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
-        return changes(open -> open.subscribe(statement, options), () -> new ContinuedSubscription(statement, options)::on);
+        return changes(
+                open -> open.subscribe(statement, options), () -> new ContinuedSubscription(statement, options)::on);
     }
 
     @Override
@@ -280,7 +295,9 @@ public final class RestartableCorrosion
         return changes(open -> open.updates(table), () -> {
             AtomicBoolean begun = new AtomicBoolean();
             // Who reads the table after ANY misses nothing, since the node listens by then.
-            return open -> begun.getAndSet(true) ? open.updates(table).mergeWith(Mono.just(missed)) : open.updates(table);
+            return open -> begun.getAndSet(true)
+                    ? open.updates(table).mergeWith(Mono.just(missed)).publishOn(Pool.elastic(), 1)
+                    : open.updates(table);
         });
     }
 
