@@ -29,6 +29,7 @@ import dev.corrosion.internal.ClusterExit;
 import dev.corrosion.internal.IncidentLog;
 import dev.corrosion.internal.RenewableIdentity;
 import dev.corrosion.internal.SeedRegistry;
+import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.jdbc.DataSources;
 import dev.corrosion.node.antientropy.AntiEntropy;
@@ -87,7 +88,8 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
 /** A running node: creates its components in the order of their dependencies, connects them, and closes them in reverse order. */
-final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, IncidentLog, RenewableIdentity {
+final class CorrosionNode
+        implements Corrosion, WriteSubmitter, ClusterExit, IncidentLog, RenewableIdentity, SpooledRows.Source {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionNode.class);
 
@@ -347,6 +349,16 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
         }
         replication.beforeRead();
         return context.database().read(connection -> Statements.query(connection, statement));
+    }
+
+    @Override
+    public void query(Statement statement, SpooledRows rows) {
+        rows.keepBeside(options.database());
+        if (MemberQueries.is(statement)) {
+            query(statement).forEach(rows::add);
+        } else {
+            forEachRow(statement, rows::add);
+        }
     }
 
     @Override
