@@ -133,6 +133,7 @@ final class StatusReport {
         warnings.addAll(read(parts.context().database(), SqliteVersion::warnings, List.of()));
         warnings.addAll(parts.verifier().warnings());
         warnings.addAll(parts.stalls().stalled());
+        warnings.addAll(parts.context().host().warnings());
         warnings.addAll(parts.context().host().incidents().warnings());
         warnings.addAll(parts.replication().applier().holdBack().warnings());
         warnings.addAll(parts.membership().connectivity().warnings());
