@@ -83,6 +83,8 @@
     <maven-compiler-plugin.version>3.14.1</maven-compiler-plugin.version>
     <maven-jar-plugin.version>3.4.1</maven-jar-plugin.version>
     <maven-shade-plugin.version>3.6.1</maven-shade-plugin.version>
+    <reactive-streams.version>1.0.4</reactive-streams.version>
+    <blockhound.version>1.0.15.RELEASE</blockhound.version>
     <maven-surefire-plugin.version>3.5.4</maven-surefire-plugin.version>
     <maven-enforcer-plugin.version>3.6.2</maven-enforcer-plugin.version>
     <exec-maven-plugin.version>3.6.2</exec-maven-plugin.version>

@@ -237,6 +237,8 @@ class ArchitectureTest {
     static final ArchRule onlyQuicTransportUsesNetty = noClasses()
             .that()
             .resideOutsideOfPackage("dev.corrosion.transport.quic..")
+            .and()
+            .haveNameNotMatching(".*\\.EventLoopThreads.*") // shared with the servers of other modules
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.netty..");

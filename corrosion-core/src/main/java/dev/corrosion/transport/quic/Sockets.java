@@ -1,6 +1,7 @@
 package dev.corrosion.transport.quic;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.EventLoopThreads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -12,7 +13,6 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDatagramChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -63,7 +63,7 @@ final class Sockets implements AutoCloseable {
      * @param addresses addresses of this machine if the transport listens on all of them
      */
     static Sockets bind(InetSocketAddress address, List<InetAddress> addresses) {
-        var group = new SleepingEventLoopGroup(new DefaultThreadFactory(THREAD_NAME, true), NioIoHandler.newFactory());
+        var group = new SleepingEventLoopGroup(new EventLoopThreads(THREAD_NAME, true), NioIoHandler.newFactory());
         try {
             Channel server = bind(group, address);
             AddressSockets addressSockets = null;

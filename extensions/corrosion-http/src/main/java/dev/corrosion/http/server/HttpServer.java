@@ -2,6 +2,7 @@ package dev.corrosion.http.server;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.http.HttpApi;
+import dev.corrosion.internal.EventLoopThreads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -10,7 +11,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -59,7 +59,7 @@ public final class HttpServer implements AutoCloseable {
         }
         EventLoopGroup threads = new MultiThreadIoEventLoopGroup(
                 Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors()),
-                new DefaultThreadFactory("corrosion-http-io"),
+                new EventLoopThreads("corrosion-http-io", false),
                 NioIoHandler.newFactory());
         Connections connections = new Connections(api, options);
         ChannelFuture bound = new ServerBootstrap()
