@@ -1,5 +1,6 @@
 package dev.corrosion.spring;
 
+import dev.corrosion.spring.internal.LiveStreamUse;
 import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationListener;
@@ -36,7 +37,11 @@ public final class LiveStreams implements SmartLifecycle, ApplicationListener<Co
     /** Returns the stream, completed at the latest when the application begins to stop. */
     public <T> Flux<T> untilStop(Flux<T> stream) {
         // The entry tells subscriptions that they may outlast their node, since they are ended here.
-        return stream.contextWrite(context -> context.put(LiveStreams.class, this)).takeUntilOther(Mono.defer(this::nextStop));
+        return stream.contextWrite(context -> {
+                    LiveStreamUse.report(context);
+                    return context.put(LiveStreams.class, this);
+                })
+                .takeUntilOther(Mono.defer(this::nextStop));
     }
 
     private synchronized Mono<Void> nextStop() {
@@ -94,11 +99,11 @@ public final class LiveStreams implements SmartLifecycle, ApplicationListener<Co
     }
 
     @Override
-public boolean isPauseable() {
-return false;
-}
+    public boolean isPauseable() {
+        return false;
+    }
 
-@Override
+    @Override
     public boolean isRunning() {
         return running;
     }
