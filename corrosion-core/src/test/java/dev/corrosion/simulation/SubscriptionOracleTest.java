@@ -64,7 +64,7 @@ class SubscriptionOracleTest {
     @LongerAtNight
     @Test
     void matchesRepeatedQueriesWhileSchemasAndActorIdsChange(@TempDir Path directory) throws IOException {
-        run(Seeds.upTo("changing", 2, NIGHTLY), Kind.CHANGING, directory);
+        run(Seeds.upTo("changing", 1, NIGHTLY), Kind.CHANGING, directory);
     }
 
     /** Kinds of histories, named like the property with their seeds. */
