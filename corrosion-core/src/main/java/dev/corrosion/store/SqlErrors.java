@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
@@ -106,6 +107,11 @@ public final class SqlErrors {
     /** Returns the error for damage that SQLite cannot notice. */
     public static SQLException damage(String reason) {
         return new SQLException(reason, null, CORRUPT);
+    }
+
+    /** Returns the level for a failed write that is repeated. A disk that refuses writes is logged once, by the database. */
+    public static Level levelOf(Throwable failure, Level usual) {
+        return diskRefusal(failure) == null ? usual : Level.DEBUG;
     }
 
     /** Returns the message of SQLite. */

@@ -17,6 +17,7 @@ import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.protocol.HorizonMismatch;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseClosedException;
+import dev.corrosion.store.SqlErrors;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.transport.Peer;
 import java.sql.Connection;
@@ -37,6 +38,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Collects tombstones that all members have received, aligns the horizon with those of peers, and detects that this
@@ -458,7 +460,8 @@ public final class TombstoneCollector {
             return CompletableFuture.completedFuture(false);
         }
         return database.writeInternal(extension(other)).exceptionally(failure -> {
-            log.warn("Failed to store the tombstone horizon; it will be tried again: {}", failure.toString());
+            log.atLevel(SqlErrors.levelOf(failure, Level.WARN))
+                    .log("Failed to store the tombstone horizon; it will be tried again: {}", failure.toString());
             return false;
         });
     }
@@ -533,7 +536,8 @@ public final class TombstoneCollector {
                     if (failure == null) {
                         counters.tombstonesCollected.add(done.dropped());
                     } else if (!(failure instanceof DatabaseClosedException)) {
-                        log.warn("Failed to collect tombstones; it will be tried again: {}", failure.toString());
+                        log.atLevel(SqlErrors.levelOf(failure, Level.WARN))
+                                .log("Failed to collect tombstones; it will be tried again: {}", failure.toString());
                     }
                     TombstoneSweep.Step next = failure == null ? done.next() : null;
                     if (next == null) {
