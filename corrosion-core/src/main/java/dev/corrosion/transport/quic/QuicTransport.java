@@ -145,20 +145,15 @@ public final class QuicTransport implements Transport {
                 new RefusalLog(guarded, System::nanoTime),
                 roundTrips,
                 System::nanoTime);
-        LinkTable links = new LinkTable(local, sockets.client(), ownAddresses(initialAddresses));
+        LinkTable links = new LinkTable(local, ownAddresses(initialAddresses));
         node = local;
         table = links;
         linkRenewer = new LinkRenewer(links, sockets.loop(), new SecureRandom());
         byte[] tokenKey = new byte[RetryTokens.KEY_BYTES];
         new SecureRandom().nextBytes(tokenKey);
         RetryTokens tokens = new RetryTokens(tokenKey, local.nanoTime(), links::isBusy);
-        Runnable receive = () -> {
-            links.setDialSocket(sockets.client());
-            sockets.start(
-                    () -> contexts.serverCodec(links.accepted(), links.streams(), tokens),
-                    contexts.clientCodec(),
-                    probes);
-        };
+        Runnable receive = () -> links.setDialSockets(sockets.start(
+                () -> contexts.serverCodec(links.accepted(), links.streams(), tokens), contexts::clientCodec, probes));
         EventLoops.run(sockets.loop(), receive);
         // A node without security must never leave loopback.
         boolean followsNetwork = !options.advertised().networks().isEmpty() && !options.loopbackOnly();
@@ -258,7 +253,9 @@ public final class QuicTransport implements Transport {
                     || (options.loopbackOnly() && !address.getAddress().isLoopbackAddress())) {
                 found.complete(Contact.SILENT);
             } else {
-                probes.send(address).thenAccept(found::complete);
+                probes.send(address)
+                        .thenAccept(contact ->
+                                found.complete(contact == Contact.ANSWERED ? links.answererAt(address) : contact));
             }
         });
         if (!submitted) {
