@@ -1,5 +1,7 @@
 package dev.corrosion.node;
 
+import dev.corrosion.build.Needs;
+import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,8 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes find each other at their advertised addresses, and warn about wrong ones. */
@@ -23,7 +23,7 @@ class AddressTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @Needs(Capability.LOOPBACK_NETWORK)
     void findsNodeOnAllAddressesByHostName() {
         try (TestCluster cluster = new TestCluster(directory)) {
             Corrosion all = cluster.start(

@@ -1,5 +1,7 @@
 package dev.corrosion.node;
 
+import dev.corrosion.build.Needs;
+import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -28,6 +30,7 @@ class DamageTest {
     private static final String TITLES = "SELECT count(title) FROM todo";
 
     @Test
+    @Needs(Capability.UNIX_FILES)
     void failedJdbcQueryLeadsToHealing(@TempDir Path directory) throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
             Path file = cluster.database("b");

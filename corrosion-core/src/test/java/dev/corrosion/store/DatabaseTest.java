@@ -1,5 +1,7 @@
 package dev.corrosion.store;
 
+import dev.corrosion.build.Needs;
+import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -64,6 +66,7 @@ class DatabaseTest {
     }
 
     @Test
+    @Needs(Capability.SYMBOLIC_LINKS)
     void detectsTheSameFileBehindSymbolicLinks() throws IOException {
         Path real = Files.createDirectories(file.getParent()).resolve("real.db");
         Files.createSymbolicLink(file, real);

@@ -1,5 +1,7 @@
 package dev.corrosion.store;
 
+import dev.corrosion.build.Needs;
+import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,13 +24,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /** Acknowledged writes survive a crash, whatever applications, tools and people do with the files meanwhile. */
-@DisabledOnOs(value = OS.WINDOWS, disabledReason = "open files cannot be deleted there")
+@Needs(Capability.INODES)
 class FilesInUseTest {
 
     private final Path directory;

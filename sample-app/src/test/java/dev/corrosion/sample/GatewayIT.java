@@ -1,5 +1,7 @@
 package dev.corrosion.sample;
 
+import dev.corrosion.build.Needs;
+import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * without retries.
  */
 @Tag("long")
+@Needs(Capability.POSIX_SHELL)
 @NullUnmarked
 class GatewayIT {
 

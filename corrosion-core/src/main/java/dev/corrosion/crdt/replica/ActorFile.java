@@ -53,6 +53,11 @@ final class ActorFile implements AutoCloseable {
             RunHistory runs,
             @Nullable Boolean members) {
 
+        /** Returns whether the database is the file that was written. Earlier versions have recorded nothing on Windows. */
+        boolean isOf(Path database) throws IOException {
+            return inode.equals(UNKNOWN) || inode.equals(ActorFile.inode(database));
+        }
+
         private Content withMembers(boolean members) {
             return new Content(actor, inode, reserved, announced, closed, runs, members);
         }
@@ -143,12 +148,15 @@ final class ActorFile implements AutoCloseable {
         }
     }
 
-    /** Returns the inode of a file, without the device, whose number may change with a reboot. */
+    /**
+     * Returns the inode of a file, without the device, whose number may change with a reboot. Java tells no inode on Windows, but a copy
+     * has another time of creation there.
+     */
     static String inode(Path database) throws IOException {
-        Object key = Files.readAttributes(database, BasicFileAttributes.class).fileKey();
-        String text = String.valueOf(key);
-        int from = text.indexOf("ino=");
-        return from < 0 ? UNKNOWN : text.substring(from, text.length() - 1);
+        BasicFileAttributes attributes = Files.readAttributes(database, BasicFileAttributes.class);
+        String key = String.valueOf(attributes.fileKey());
+        int from = key.indexOf("ino=");
+        return from < 0 ? "created=" + attributes.creationTime().toMillis() : key.substring(from, key.length() - 1);
     }
 
     /**

@@ -29,7 +29,7 @@ public record LastRun(
         if (known == null) {
             return null;
         }
-        boolean sameFile = Files.exists(database) && known.inode().equals(ActorFile.inode(database));
+        boolean sameFile = Files.exists(database) && known.isOf(database);
         return new LastRun(known.actor(), known.announced(), known.closed(), known.members(), sameFile);
     }
 

@@ -49,7 +49,7 @@ final class Versions {
         if (!known.actor().equals(actor)) {
             return "the file beside it belongs to " + known.actor();
         }
-        if (!known.inode().equals(ActorFile.inode(database))) {
+        if (!known.isOf(database)) {
             return "it is not at the place in the file system where it was written";
         }
         if (ActorFile.isInImage(database)) {

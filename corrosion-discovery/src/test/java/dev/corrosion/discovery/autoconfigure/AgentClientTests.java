@@ -1,5 +1,7 @@
 package dev.corrosion.discovery.autoconfigure;
 
+import dev.corrosion.build.Needs;
+import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -156,6 +158,7 @@ class AgentClientTests {
 
     @Tag("long")
     @Test
+    @Needs(Capability.LOOPBACK_NETWORK)
     void followsAddressOfItsHostWithItsManagementServer() {
         ConfigurableApplicationContext first = agent(0, "127.0.0.2");
         int port = port(first);

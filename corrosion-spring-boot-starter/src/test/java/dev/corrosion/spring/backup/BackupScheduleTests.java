@@ -1,5 +1,7 @@
 package dev.corrosion.spring.backup;
 
+import dev.corrosion.build.Needs;
+import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -25,8 +27,6 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -207,7 +207,7 @@ class BackupScheduleTests {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @Needs(Capability.UNIX_FILES)
     void makesPrivateBackupsUnlessAnotherModeIsSet() throws IOException {
         schedule(node, 7).check();
         Path download = Files.createFile(backups.resolve("corrosion-1.db.partial-1"));
