@@ -21,7 +21,10 @@ public final class DiskClone {
         String[] fields = lines.get(0).split(" ", -1);
         String inode = Capability.INODES.isPresent()
                 ? "ino=" + Files.getAttribute(target, "unix:ino")
-                : "created=" + Files.readAttributes(target, BasicFileAttributes.class).creationTime().toMillis();
+                : "created="
+                        + Files.readAttributes(target, BasicFileAttributes.class)
+                                .creationTime()
+                                .toMillis();
         String line = String.join(" ", fields[0], inode, fields[2], fields[3], fields[4]);
         CRC32 check = new CRC32();
         check.update(line.getBytes(StandardCharsets.UTF_8));

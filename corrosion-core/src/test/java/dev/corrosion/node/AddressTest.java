@@ -1,12 +1,12 @@
 package dev.corrosion.node;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,5 @@
 package dev.corrosion.node;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +8,8 @@ import dev.corrosion.Backup;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeActivity.Part;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.node.snapshot.BackupWriter;
 import dev.corrosion.store.CopyProgress;
 import dev.corrosion.store.Database;

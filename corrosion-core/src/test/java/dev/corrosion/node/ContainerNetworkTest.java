@@ -71,8 +71,11 @@ class ContainerNetworkTest {
         Corrosion met = cluster.start(options("met"));
         Corrosion apart = cluster.start(options("apart"));
         virtual.sendNewFlowsTo(firstThen(met.status().address(), apart.status().address()));
-        MembershipOptions eager = MembershipOptions.builder().compareInterval(Duration.ofSeconds(1)).build();
-        TestCluster.awaitCluster(cluster.start(options("node", virtual.address()).membership(eager)), met, apart);
+        MembershipOptions eager = MembershipOptions.builder()
+                .compareInterval(Duration.ofSeconds(1))
+                .build();
+        TestCluster.awaitCluster(
+                cluster.start(options("node", virtual.address()).membership(eager)), met, apart);
     }
 
     @Test

@@ -1,7 +1,5 @@
 package dev.corrosion.node;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.internal.RenewableIdentity;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.DiskDamage;

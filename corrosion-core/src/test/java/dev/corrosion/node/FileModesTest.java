@@ -1,13 +1,13 @@
 package dev.corrosion.node;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionOptions;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import java.io.IOException;

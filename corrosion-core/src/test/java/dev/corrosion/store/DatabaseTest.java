@@ -1,7 +1,5 @@
 package dev.corrosion.store;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +7,8 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package dev.corrosion.store;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.internal.FileMode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,11 @@
 package dev.corrosion.store;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package dev.corrosion.tls;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.CertificateSource;
 import dev.corrosion.NodeCertificates;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,10 +1,10 @@
 package dev.corrosion.sample;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

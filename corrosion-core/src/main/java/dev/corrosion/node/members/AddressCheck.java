@@ -224,7 +224,8 @@ final class AddressCheck {
             return shared(claim, "this node", transport.address());
         }
         String told = claim + " advertises the address " + AddressText.numeric(claim.member.address());
-        String wanted = ": set corrosion.cluster.advertised-host on it to an address that other machines can reach, as host:port if its port is published under another number";
+        String wanted =
+                ": set corrosion.cluster.advertised-host on it to an address that other machines can reach, as host:port if its port is published under another number";
         return contact == Contact.SELF
                 ? told + ", which is also an address of this machine" + wanted
                 : told + ", and nothing answers this node there" + wanted

@@ -35,14 +35,16 @@ public record ClusterBinding(InetSocketAddress address, boolean anyPortIfTaken) 
         if (!secured && !host.isLoopbackAddress()) {
             throw insecure("binds " + (cluster.host() == null ? host.getHostAddress() : cluster.host()));
         }
-        HostAndPort advertised = cluster.advertisedHost() == null ? null : HostAndPort.advertised(cluster.advertisedHost());
+        HostAndPort advertised =
+                cluster.advertisedHost() == null ? null : HostAndPort.advertised(cluster.advertisedHost());
         if (!secured && advertised != null && !resolve(advertised.host()).isLoopbackAddress()) {
             throw insecure("advertises " + cluster.advertisedHost());
         }
         Integer port = cluster.port();
         boolean isPublished = advertised != null && advertised.port().isPresent(); // it is forwarded to one port only
         return new ClusterBinding(
-                new InetSocketAddress(host, port == null ? CorrosionOptions.DEFAULT_PORT : port), port == null && !isPublished);
+                new InetSocketAddress(host, port == null ? CorrosionOptions.DEFAULT_PORT : port),
+                port == null && !isPublished);
     }
 
     private static InetAddress host(

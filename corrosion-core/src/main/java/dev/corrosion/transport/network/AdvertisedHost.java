@@ -74,7 +74,8 @@ public record AdvertisedHost(
      */
     public InetAddress find(InetAddress bound) {
         if (name != null) {
-            return MachineNetwork.withoutScope(resolve(HostAndPort.advertised(name).host()));
+            return MachineNetwork.withoutScope(
+                    resolve(HostAndPort.advertised(name).host()));
         }
         return bound.isAnyLocalAddress() ? choose() : MachineNetwork.withoutScope(bound);
     }

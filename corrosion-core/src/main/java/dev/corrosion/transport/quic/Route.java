@@ -80,7 +80,10 @@ final class Route {
      * address would never find each other. The link stays in use for the address that its peer advertises.
      */
     void expireLink(long now, Duration age) {
-        if (link != null && !link.peer().address().equals(address) && mayHaveOtherNodes() && now - link.readyAt() > age.toNanos()) {
+        if (link != null
+                && !link.peer().address().equals(address)
+                && mayHaveOtherNodes()
+                && now - link.readyAt() > age.toNanos()) {
             link = null;
         }
     }

@@ -1,9 +1,9 @@
 package dev.corrosion.transport.identity;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

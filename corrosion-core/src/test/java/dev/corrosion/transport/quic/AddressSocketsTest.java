@@ -1,7 +1,5 @@
 package dev.corrosion.transport.quic;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static dev.corrosion.transport.network.DescribedNetwork.ip;
 import static dev.corrosion.transport.quic.QuicTransportTest.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.IpNetwork;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.identity.ClusterAuthority;

@@ -1,10 +1,10 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.corrosion.build.Capability;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,5 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;

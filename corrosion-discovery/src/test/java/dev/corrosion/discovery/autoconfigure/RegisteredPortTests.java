@@ -1,9 +1,9 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

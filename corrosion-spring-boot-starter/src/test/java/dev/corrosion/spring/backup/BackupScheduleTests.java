@@ -1,7 +1,5 @@
 package dev.corrosion.spring.backup;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package dev.corrosion.cli;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.cli.TestAgent.Result;
 import java.io.IOException;
 import java.io.Writer;

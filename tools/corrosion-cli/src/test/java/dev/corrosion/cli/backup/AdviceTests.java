@@ -1,7 +1,5 @@
 package dev.corrosion.cli.backup;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static dev.corrosion.cli.backup.Backups.sqlite3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -11,6 +9,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.cli.TestAgent.Result;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package dev.corrosion.cli.backup;
 
-import dev.corrosion.build.Needs;
-import dev.corrosion.build.Capability;
 import static dev.corrosion.cli.TestFiles.mode;
 import static dev.corrosion.cli.TestFiles.setMode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.cli.CorrosionCommand;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.cli.TestAgent.Result;
