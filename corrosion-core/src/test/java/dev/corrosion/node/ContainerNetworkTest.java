@@ -8,6 +8,7 @@ import dev.corrosion.MembershipOptions;
 import dev.corrosion.internal.AddressText;
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +58,7 @@ class ContainerNetworkTest {
     @Tag("long")
     void meetsOtherNodeAfterSeedAddressLedNowhere() throws IOException {
         Corrosion other = cluster.start(options("other"));
-        try (DatagramSocket silent = new DatagramSocket(new InetSocketAddress("127.0.0.1", 0))) {
+        try (DatagramSocket silent = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
             virtual.sendNewFlowsTo(firstThen(
                     (InetSocketAddress) silent.getLocalSocketAddress(),
                     other.status().address()));

@@ -9,12 +9,14 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A UDP address that forwards to other ones, like a Service of Kubernetes or a published port of Docker. All packets from one source
@@ -27,7 +29,7 @@ final class VirtualAddress implements AutoCloseable {
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Map<InetSocketAddress, Flow> flows = new HashMap<>();
     private final Channel front = open(this::forward).syncUninterruptibly().channel();
-    private Supplier<InetSocketAddress> targets;
+    private @Nullable Supplier<InetSocketAddress> targets;
 
     String address() {
         return "127.0.0.1:" + ((InetSocketAddress) front.localAddress()).getPort();
@@ -39,12 +41,13 @@ final class VirtualAddress implements AutoCloseable {
     }
 
     private void forward(DatagramPacket packet) {
-        if (targets == null) {
+        Supplier<InetSocketAddress> choice = targets;
+        if (choice == null) {
             packet.release();
             return;
         }
         Flow flow = flows.computeIfAbsent(
-                packet.sender(), source -> new Flow(targets.get(), open(answer -> send(front, answer, source))));
+                packet.sender(), source -> new Flow(choice.get(), open(answer -> send(front, answer, source))));
         flow.socket().addListener(bound -> send(flow.socket().channel(), packet, flow.target()));
     }
 
@@ -62,7 +65,7 @@ final class VirtualAddress implements AutoCloseable {
                         receiver.accept(packet);
                     }
                 })
-                .bind(new InetSocketAddress("127.0.0.1", 0));
+                .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
     @Override
