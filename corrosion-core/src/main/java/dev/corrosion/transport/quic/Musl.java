@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Detects musl, the C library of Alpine Linux, for which Netty has no QUIC library. What counts is what this process
- * runs on: systems with glibc may have musl installed as well.
+ * Detects musl, the C library of Alpine Linux, for which older versions of Netty have no QUIC library. What counts is what
+ * this process runs on: systems with glibc may have musl installed as well.
  */
 final class Musl {
 

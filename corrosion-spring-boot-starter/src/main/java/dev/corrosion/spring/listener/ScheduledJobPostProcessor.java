@@ -254,7 +254,8 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
 
     private @Nullable Jobs cancel(Object bean, String beanName) {
         super.postProcessBeforeDestruction(bean, beanName);
-        super.postProcessBeforeDestruction(target(bean), beanName); // by which later patches of Spring 7.0 know the tasks
+        super.postProcessBeforeDestruction(
+                target(bean), beanName); // by which later patches of Spring 7.0 know the tasks
         Jobs ofBean = jobs.remove(target(bean));
         if (ofBean != null) {
             ofBean.cancellations().forEach(Runnable::run);
