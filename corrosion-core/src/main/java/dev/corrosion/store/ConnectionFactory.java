@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Synchronous;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.OpeningException.Reason;
+import dev.corrosion.internal.UnpackedSqlite;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.sql.PlainSql;
 import java.nio.file.Path;
@@ -135,7 +136,7 @@ final class ConnectionFactory {
 
     private static Connection open(Path file, SQLiteConfig config) {
         try {
-            return config.createConnection("jdbc:sqlite:" + file);
+            return UnpackedSqlite.deleteAfter(config.createConnection("jdbc:sqlite:" + file));
         } catch (SQLException e) {
             throw explain(file, e);
         }

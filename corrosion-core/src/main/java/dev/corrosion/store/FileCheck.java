@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.UnpackedSqlite;
 import dev.corrosion.sql.PlainSql;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -65,14 +66,14 @@ public final class FileCheck {
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(true);
         config.setBusyTimeout(ConnectionFactory.BUSY_TIMEOUT_MILLIS);
-        return config.createConnection("jdbc:sqlite:" + file);
+        return UnpackedSqlite.deleteAfter(config.createConnection("jdbc:sqlite:" + file));
     }
 
     /** Opens a database file as if it had no WAL. */
     public static Connection openWithoutWal(Path file) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(true);
-        return config.createConnection("jdbc:sqlite:" + file.toUri() + "?immutable=1");
+        return UnpackedSqlite.deleteAfter(config.createConnection("jdbc:sqlite:" + file.toUri() + "?immutable=1"));
     }
 
     /** Makes a connection of {@link #openUnchanged} read as much as it can of a file that is too short or has a damaged schema. */

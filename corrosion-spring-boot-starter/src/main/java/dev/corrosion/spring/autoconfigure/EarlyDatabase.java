@@ -7,6 +7,7 @@ import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
+import dev.corrosion.internal.UnpackedSqlite;
 import dev.corrosion.named.DatabaseLayout;
 import dev.corrosion.node.NodeProvider;
 import dev.corrosion.sql.PlainSql;
@@ -58,7 +59,8 @@ public final class EarlyDatabase {
         SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);
         // Not opened read-only, because SQLite would then leave its WAL files behind.
-        try (Connection connection = config.createConnection("jdbc:sqlite:" + database.toAbsolutePath());
+        try (Connection connection = UnpackedSqlite.deleteAfter(
+                        config.createConnection("jdbc:sqlite:" + database.toAbsolutePath()));
                 java.sql.Statement statement = connection.createStatement()) {
             statement.execute("PRAGMA query_only = ON");
             return PlainSql.number(connection, TABLE, table) == 0
