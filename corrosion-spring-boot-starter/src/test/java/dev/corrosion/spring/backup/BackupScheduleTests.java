@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.build.ForeignProcess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,6 +138,8 @@ class BackupScheduleTests {
             try (lock) {
                 assertThat(other.check()).as("pause").isPositive();
                 assertThat(times(other)).isEmpty();
+                assertThat(ForeignProcess.findsLocked(backups.resolve(".corrosion-backup.lock")))
+                        .isTrue();
             }
             schedule.check();
             other.check();
