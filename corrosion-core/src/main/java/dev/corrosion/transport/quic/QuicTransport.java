@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
+import dev.corrosion.internal.Threads;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Transport;
@@ -97,7 +98,7 @@ public final class QuicTransport implements Transport {
 
     /** Binds the sockets, with another clock to check certificates. */
     public static QuicTransport open(QuicOptions options, Clock clock) {
-        return open(options, clock, UnaryOperator.identity());
+        return Threads.onOwnThread("corrosion-bind", () -> open(options, clock, UnaryOperator.identity()));
     }
 
     /** Binds the sockets, with a modified greeting for tests. */

@@ -2,6 +2,7 @@ package dev.corrosion.dns.server;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.dns.zone.Zone;
+import dev.corrosion.internal.Threads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -50,6 +51,15 @@ public final class DnsServer implements AutoCloseable {
 
     /** Starts a server that answers SERVFAIL for the names of the zone while that is not available, and for names that it lacks while it is not conclusive. */
     public static DnsServer start(
+            Supplier<Zone> zones,
+            BooleanSupplier available,
+            BooleanSupplier conclusive,
+            DnsServerOptions options,
+            ResponseCounts counts) {
+        return Threads.onOwnThread("corrosion-bind", () -> bind(zones, available, conclusive, options, counts));
+    }
+
+    private static DnsServer bind(
             Supplier<Zone> zones,
             BooleanSupplier available,
             BooleanSupplier conclusive,

@@ -2,6 +2,7 @@ package dev.corrosion.http.server;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.http.HttpApi;
+import dev.corrosion.internal.Threads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -50,6 +51,10 @@ public final class HttpServer implements AutoCloseable {
      *     certificate
      */
     public static HttpServer start(HttpApi api, HttpServerOptions options) {
+        return Threads.onOwnThread("corrosion-bind", () -> bind(api, options));
+    }
+
+    private static HttpServer bind(HttpApi api, HttpServerOptions options) {
         InetAddress address = resolve(options.host());
         if (!address.isLoopbackAddress() && !api.requiresToken() && !options.requiresCertificate()) {
             throw new CorrosionException(
