@@ -17,8 +17,6 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
  * @param refresh Whether to apply changes of the configuration while the application runs.
  * @param firstSyncTimeout Maximum time for a node without a local copy of the database to wait for a peer at startup, and
  *     for a node with one to catch up. 0 does not wait.
- * @param allowExpressions Whether values from the table may add code to Spring expressions, as #{6*7} does. Whoever can write
- *     to the table can then run code in this application.
  */
 @ConfigurationProperties("corrosion.config")
 @Internal
@@ -26,8 +24,7 @@ public record CorrosionConfigProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue List<String> name,
         @DefaultValue("true") boolean refresh,
-        @DefaultValue("30s") Duration firstSyncTimeout,
-        @DefaultValue("false") boolean allowExpressions) {
+        @DefaultValue("30s") Duration firstSyncTimeout) {
 
     /** @throws InvalidConfigurationPropertyValueException if the timeout is negative */
     public CorrosionConfigProperties {
