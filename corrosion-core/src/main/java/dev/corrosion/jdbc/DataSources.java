@@ -50,7 +50,6 @@ public final class DataSources implements AutoCloseable {
         this.onRead = onRead;
         this.transactions = transactions;
         this.readers = new JdbcReaderPool(() -> database.openReader(JdbcReaderPool.CACHE_KIB), timer);
-        readers.reportTo(database.damageSigns());
         database.registerReaders(readers);
     }
 

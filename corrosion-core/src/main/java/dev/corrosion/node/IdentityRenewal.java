@@ -59,10 +59,6 @@ final class IdentityRenewal implements MemberRuns.Listener {
         this.members = members;
     }
 
-    boolean isGivenUp() {
-        return givenUp;
-    }
-
     /** Returns why writes are refused, if they are. */
     Optional<String> refusal() {
         return givenUp && !willReopen ? Optional.of(REFUSAL) : Optional.empty();
@@ -84,7 +80,7 @@ final class IdentityRenewal implements MemberRuns.Listener {
     }
 
     /** Returns whether the configuration depends on this actor ID, so that only an operator may change it. */
-    boolean isNamed() {
+    private boolean isNamed() {
         CorrosionOptions options = context.options();
         ActorId self = context.self();
         return options.keepIdentity()

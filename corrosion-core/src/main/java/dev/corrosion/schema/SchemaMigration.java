@@ -10,6 +10,7 @@ import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.store.SqlErrors;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -64,7 +65,7 @@ public final class SchemaMigration {
     }
 
     static Connection openToRead(Path database) throws SQLException {
-        if (database.toFile().length() == 0) { // SQLite would delete the WAL of an empty file
+        if (!Files.exists(database)) {
             return DriverManager.getConnection("jdbc:sqlite::memory:");
         }
         SQLiteConfig config = new SQLiteConfig();

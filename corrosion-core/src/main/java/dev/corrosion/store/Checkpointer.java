@@ -58,7 +58,6 @@ final class Checkpointer {
     private static final Logger log = LoggerFactory.getLogger(Checkpointer.class);
 
     private final Connection connection;
-    private final ConnectionSetup setup;
     private final Path wal;
     private final ReaderPool readers;
     private final FileGuard files;
@@ -68,12 +67,8 @@ final class Checkpointer {
     private long due = nextAfter(0);
     private long last;
 
-    /** Whether the last checkpoint has moved all of the WAL into the file. */
-    private boolean complete;
-
     Checkpointer(
             Connection connection,
-            ConnectionSetup setup,
             Path wal,
             ReaderPool readers,
             FileGuard files,
@@ -81,7 +76,6 @@ final class Checkpointer {
             Runnable flushSoon) {
         this.flushSoon = flushSoon;
         this.connection = connection;
-        this.setup = setup;
         this.wal = wal;
         this.readers = readers;
         this.files = files;
@@ -124,9 +118,6 @@ final class Checkpointer {
             } else if (bytes >= PAUSE_BYTES) {
                 truncate(readers.pause(PAUSE));
             }
-            if (complete) {
-                note(() -> setup.checkpointed(connection));
-            }
             due = nextAfter(walBytes());
         } catch (SQLException e) {
             if (SqlErrors.isFatal(e)) {
@@ -160,14 +151,9 @@ final class Checkpointer {
     private boolean checkpoint(String mode) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("PRAGMA busy_timeout = " + FOREIGN_READERS_MILLIS);
-            complete = false;
-            note(() -> setup.checkpointing(connection));
-            // Increments the change counter in the file's header, which identifies older copies of the file.
-            note(() -> ConnectionFactory.rewriteHeader(statement));
+            incrementChangeCounter(statement);
             try (ResultSet row = statement.executeQuery("PRAGMA wal_checkpoint(" + mode + ")")) {
-                boolean ended = row.next() && row.getInt(1) == 0;
-                complete = ended && row.getLong(2) == row.getLong(3);
-                return ended;
+                return row.next() && row.getInt(1) == 0;
             } finally {
                 files.checkpointed();
                 statement.execute("PRAGMA busy_timeout = " + ConnectionFactory.BUSY_TIMEOUT_MILLIS);
@@ -175,19 +161,15 @@ final class Checkpointer {
         }
     }
 
-    private interface Note {
-        void write() throws SQLException;
-    }
-
-    /** Writes something that only serves to recognize older files. */
-    private static void note(Note note) throws SQLException {
+    /** Increments the change counter in the file's header, which identifies older copies of the file. */
+    private static void incrementChangeCounter(Statement statement) throws SQLException {
         try {
-            note.write();
+            ConnectionFactory.rewriteHeader(statement);
         } catch (SQLException e) {
             if (SqlErrors.isFatal(e)) {
                 throw e;
             }
-            log.debug("Failed to note a checkpoint in the database: {}", e.toString()); // possible on a full disk
+            log.debug("Failed to update the header of the database: {}", e.toString()); // possible on a full disk
         }
     }
 

@@ -36,7 +36,6 @@ final class SqliteDatabase implements Database {
     private final Watchdog watchdog;
     private final WriterThread writer;
     private final ReaderPool readers;
-    private final DamageSigns damageSigns = new DamageSigns();
     private final RunningCopies copies = new RunningCopies(this::checkpoint);
 
     /** Null if COMMIT itself waits for the disk. */
@@ -59,9 +58,9 @@ final class SqliteDatabase implements Database {
         Lock commits = new ReentrantLock();
         this.readers = new ReaderPool(file, files, watchdog, commits);
         Checkpointer checkpoints =
-                new Checkpointer(connection, setup, wal(file), readers, files, copies, () -> whenDurable(() -> {}));
-        this.writer = new WriterThread(
-                connection, setup, watchdog, checkpoints, files, commits, new DiskState(file), limits, damageSigns);
+                new Checkpointer(connection, wal(file), readers, files, copies, () -> whenDurable(() -> {}));
+        this.writer =
+                new WriterThread(connection, setup, watchdog, checkpoints, files, commits, new DiskState(file), limits);
         this.flusher = wal == null ? null : new WalFlusher(wal, writer::end);
         files.start(new FileGuard.Listener() {
             @Override
@@ -138,7 +137,7 @@ final class SqliteDatabase implements Database {
      * Returns the path of the file without symbolic links: SQLite places the WAL there, and a second node on the same
      * file is detected by it. Creates the directories.
      */
-    static Path resolve(Path file) {
+    private static Path resolve(Path file) {
         Path directory = Objects.requireNonNullElse(file.getParent(), file);
         try {
             if (!Files.isDirectory(directory)) { // createDirectories() of Java 17 rejects a link to a directory
@@ -210,21 +209,12 @@ final class SqliteDatabase implements Database {
 
     @Override
     public <T> T read(ReadTask<T> task, Duration timeout) {
-        return read(task, DatabaseOptions.requireTimeout(timeout), null);
+        return readers.read(task, DatabaseOptions.requireTimeout(timeout));
     }
 
     @Override
     public <T> T readBetweenCommits(Runnable between, ReadTask<T> task) {
-        return read(task, options.readTimeout(), between);
-    }
-
-    private <T> T read(ReadTask<T> task, Duration timeout, @Nullable Runnable between) {
-        try {
-            return readers.read(task, timeout, between);
-        } catch (RuntimeException e) {
-            damageSigns.report(e);
-            throw e;
-        }
+        return readers.read(task, options.readTimeout(), between);
     }
 
     @Override
@@ -240,9 +230,6 @@ final class SqliteDatabase implements Database {
     public void copy(Path target, CopyProgress progress) throws SQLException {
         try (Connection connection = files.open(() -> DatabaseBackup.openForCopy(file))) {
             copies.run(connection, observed -> DatabaseBackup.copy(connection, target, observed, bytes()), progress);
-        } catch (SQLException | RuntimeException e) {
-            damageSigns.report(e);
-            throw e;
         }
     }
 
@@ -266,22 +253,7 @@ final class SqliteDatabase implements Database {
 
     @Override
     public Connection openReader(int cacheKib) {
-        try {
-            return files.open(() -> ConnectionFactory.openReader(file, cacheKib));
-        } catch (RuntimeException e) {
-            damageSigns.report(e);
-            throw e;
-        }
-    }
-
-    @Override
-    public DamageSigns damageSigns() {
-        return damageSigns;
-    }
-
-    @Override
-    public void endWrites(String damage) {
-        writer.end(SqlErrors.damage(damage));
+        return files.open(() -> ConnectionFactory.openReader(file, cacheKib));
     }
 
     @Override

@@ -4,7 +4,6 @@ import static dev.corrosion.sql.SqlNames.literal;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
@@ -72,7 +71,7 @@ final class Utf16Conversion {
             }
             FileMode.of(file).grant(converted);
             Files.createLink(original, file); // keeps a complete database under the old name at any time
-            Directories.move(converted, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(converted, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             log.warn(
                     "Converted the text of the database {} from UTF-16 to UTF-8; the old file is kept as {}",
                     file,

@@ -32,9 +32,6 @@ final class EventSubscriber implements Subscriber {
 
     private final FluxSink<SubscriptionEvent> sink;
     private final SubscriptionOptions options;
-    /** Runs when the node has closed and all events are delivered; null if the subscriber does not wait for them. */
-    private final @Nullable Runnable handOver;
-
     private final AtomicInteger work = new AtomicInteger();
 
     /** Position in the log; null until the subscriber has joined. Guarded by this, like all fields below. */
@@ -56,8 +53,7 @@ final class EventSubscriber implements Subscriber {
     private static final int ROWS = 1;
     private static final int CHANGES = 2;
 
-    EventSubscriber(FluxSink<SubscriptionEvent> sink, SubscriptionOptions options, @Nullable Runnable handOver) {
-        this.handOver = handOver;
+    EventSubscriber(FluxSink<SubscriptionEvent> sink, SubscriptionOptions options) {
         this.sink = sink;
         this.options = options;
     }
@@ -140,11 +136,6 @@ final class EventSubscriber implements Subscriber {
     }
 
     @Override
-    public boolean goesOn() {
-        return handOver != null;
-    }
-
-    @Override
     public boolean isLive() {
         return false;
     }
@@ -178,11 +169,10 @@ final class EventSubscriber implements Subscriber {
             boolean ended;
             synchronized (this) {
                 failed = failure;
-                boolean wanted = sink.requestedFromDownstream() > 0;
-                if (failed == null && wanted) {
+                if (failed == null && sink.requestedFromDownstream() > 0) {
                     event = next();
                 }
-                ended = complete && (wanted || handOver == null);
+                ended = complete;
             }
             if (failed != null) {
                 sink.error(failed);
@@ -191,9 +181,6 @@ final class EventSubscriber implements Subscriber {
                 sink.next(event);
             } else {
                 if (ended) {
-                    if (handOver != null) {
-                        handOver.run();
-                    }
                     sink.complete();
                 }
                 return;

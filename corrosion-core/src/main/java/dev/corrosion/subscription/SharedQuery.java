@@ -4,17 +4,13 @@ import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent.RowChange;
-import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionLostException;
-import dev.corrosion.internal.ResultHandover;
 import dev.corrosion.query.Cause;
 import dev.corrosion.query.ChangedRows;
 import dev.corrosion.query.Evaluation;
-import dev.corrosion.query.QueryEngine;
 import dev.corrosion.query.ResultChange;
 import dev.corrosion.query.ResultRow;
 import dev.corrosion.query.WrittenRow;
-import dev.corrosion.query.plan.QueryAnalysis;
 import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.store.Database;
 import dev.corrosion.subscription.Subscriber.State;
@@ -40,7 +36,7 @@ final class SharedQuery {
     private final QueryIdentity identity;
     private final Statement statement;
     private final Evaluation evaluation;
-
+    private final ReadSet readSet;
     private final Delivery delivery;
     private final KeptChanges kept;
     private final SubscriptionMeter meter;
@@ -49,12 +45,8 @@ final class SharedQuery {
     /** For a durable query, replaced by the stored state when it is {@link #start started}. */
     private volatile State state;
 
-    /** Analysis by which changes are passed to this query. That of the evaluation follows when it runs. */
-    private volatile QueryAnalysis routedBy;
-
     private @Nullable Stored stored;
     private long lastChangeId;
-    private @Nullable List<RowSnapshot> lastResult;
 
     /** For the status. Written on the query's executor. */
     private volatile Cost cost = new Cost(0, 0, 0);
@@ -93,7 +85,7 @@ final class SharedQuery {
         this.identity = identity;
         this.statement = statement;
         this.evaluation = evaluation;
-        this.routedBy = evaluation.analysis();
+        this.readSet = evaluation.analysis().readSet();
         this.delivery = delivery;
         this.kept = kept;
         this.meter = meter;
@@ -117,14 +109,9 @@ final class SharedQuery {
         return statement;
     }
 
-    /** Returns the tables whose changes are passed to this query. */
+    /** Returns the tables that the query reads; the schema of a running node does not change. */
     ReadSet readSet() {
-        return routedBy.readSet();
-    }
-
-    /** Finds out what the query reads under the schema of this snapshot. On the thread that passes the changes. */
-    void followSchema(QueryEngine engine, Connection snapshot) throws SQLException {
-        routedBy = engine.current(snapshot, statement, routedBy);
+        return readSet;
     }
 
     Evaluation evaluation() {
@@ -345,19 +332,6 @@ final class SharedQuery {
         delivery.end();
     }
 
-    /** Passes on the result, if the log leads up to it. No thread may work on this query any more. */
-    synchronized void handOver(ResultHandover handover) {
-        if (failure != null || subscribers.isEmpty() || state.log().lastId() != lastChangeId) {
-            return;
-        }
-        if (lastResult == null) {
-            lastResult = evaluation.rows().stream()
-                    .map(row -> new RowSnapshot(row.id(), row.row()))
-                    .toList();
-        }
-        handover.endsWith(lastResult);
-    }
-
     /** Ends the query with an error for all subscribers. On the query's executor. */
     void fail(Throwable reason) {
         List<Subscriber> all;
@@ -374,7 +348,7 @@ final class SharedQuery {
         Cost known = cost;
         return new NodeStatus.Subscription(
                 statement.sql(),
-                List.copyOf(readSet().tables()),
+                List.copyOf(readSet.tables()),
                 known.rows(),
                 state.log().lastId(),
                 evaluation.tier(),

@@ -34,10 +34,6 @@ final class TableUpdates {
         });
     }
 
-    Set<String> tables() {
-        return listeners.keySet();
-    }
-
     boolean wants(String table) {
         return listeners.containsKey(table);
     }

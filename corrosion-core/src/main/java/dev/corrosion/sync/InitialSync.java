@@ -39,9 +39,7 @@ public final class InitialSync {
         /** It has not been in a cluster, and expects none: it has no seed nodes, or has given up on them before. */
         ALONE,
         /** It is new, or its first copy was interrupted. */
-        JOINING,
-        /** It takes the place of a damaged one, so it knows that it lacks data. It neither gives up nor begins a cluster. */
-        HEALING
+        JOINING
     }
 
     /**
@@ -81,7 +79,7 @@ public final class InitialSync {
         this.start = start;
         this.timeout = timeout;
         this.since = now;
-        this.waiting = start == Start.JOINING || start == Start.HEALING || timeout != null;
+        this.waiting = start == Start.JOINING || timeout != null;
         this.available = !waiting;
     }
 
@@ -125,14 +123,14 @@ public final class InitialSync {
                 && facts.refused()
                 && sources == 0
                 && (waiting || refused || now - since < SOURCE_TIMEOUT.toNanos());
-        boolean expired = !copying && !refused && start != Start.HEALING && isExpired(hasCluster, now - since);
+        boolean expired = !copying && !refused && isExpired(hasCluster, now - since);
         if (sources > 0) {
             synced = !copying
                     && (sources == SOURCES
                             || comparedAll
                             || start == Start.MEMBER
                             || now - since >= SEARCH_TIMEOUT.toNanos());
-        } else if (comparedAll && !goals.isEmpty() && start != Start.HEALING) {
+        } else if (comparedAll && !goals.isEmpty()) {
             synced = !copying && (start != Start.JOINING || expired || (!hasCluster && facts.hasAllSeeds()));
         }
         waiting &= !synced && !expired;
@@ -166,7 +164,7 @@ public final class InitialSync {
         if (synced || start == Start.MEMBER) {
             return SyncPhase.COMPLETE;
         }
-        if (metSource || start == Start.HEALING) {
+        if (metSource) {
             return SyncPhase.COPYING;
         }
         return start == Start.ALONE || !waiting ? SyncPhase.COMPLETE : SyncPhase.SEARCHING;

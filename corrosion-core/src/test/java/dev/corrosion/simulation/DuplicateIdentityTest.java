@@ -212,9 +212,6 @@ class DuplicateIdentityTest {
     }
 
     private void assertResolved() {
-        world.links.heal();
-        // Copies with equal ledgers are found by the periodic exchange of views, whose peer is chosen at random.
-        world.runUntil(() -> !copy.process().node().actorId().equals(shared), Duration.ofMinutes(5));
         assertSettles();
         assertThat(copy.process().node().actorId()).isNotEqualTo(shared);
     }

@@ -273,15 +273,15 @@ class FailureTest {
             assertThatThrownBy(() -> test.database.read(
                             c -> Statements.query(c, Statement.of("SELECT sum(length(bytes)) FROM large"))))
                     .isInstanceOf(CorrosionException.class)
-                    .hasMessageContaining("The database file is damaged");
+                    .hasMessageContaining("move the database file away");
             assertThatThrownBy(() -> test.database
                             .write(c -> TestDatabase.run(c, "UPDATE large SET bytes = 1"))
                             .join())
-                    .hasMessageContaining("The database file is damaged");
+                    .hasMessageContaining("move the database file away");
 
             assertThatThrownBy(() -> test.database.write(test.insert(2)).join())
                     .hasCauseInstanceOf(DatabaseClosedException.class)
-                    .hasMessageContaining("The database file is damaged");
+                    .hasMessageContaining("move the database file away");
             assertThat(test.database.writerFailure()).isPresent();
             assertThat(test.values()).containsExactly(1L);
         }

@@ -2,7 +2,6 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Synchronous;
-import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -56,8 +55,6 @@ public final class SimulatedDatabase implements Database {
     private final Connection reader;
     private final Transaction transaction;
     private final ThreadActivity activity = new ThreadActivity();
-    private final DamageSigns damageSigns = new DamageSigns();
-    private @Nullable Throwable writerFailure;
     private long flushedBytes;
 
     /** Snapshots that subscriptions have taken. */
@@ -151,7 +148,7 @@ public final class SimulatedDatabase implements Database {
     }
 
     private <T> void run(WriteTask<T> task, CompletableFuture<T> outcome) {
-        if (closed || writerFailure != null) {
+        if (closed) {
             outcome.completeExceptionally(new DatabaseClosedException("the database is closed", null));
         } else if (outcome.isDone()) {
             return; // cancelled by the caller
@@ -177,7 +174,6 @@ public final class SimulatedDatabase implements Database {
             transaction.commit();
         } catch (SQLException | RuntimeException e) {
             rollBack(e);
-            damageSigns.report(e);
             outcome.completeExceptionally(explained(e));
             return;
         }
@@ -224,7 +220,6 @@ public final class SimulatedDatabase implements Database {
         try {
             return task.run(reader);
         } catch (SQLException e) {
-            damageSigns.report(e);
             throw new CorrosionException(SqlErrors.explain(e), e);
         }
     }
@@ -269,10 +264,8 @@ public final class SimulatedDatabase implements Database {
         if (closed || flushedBytes < CHECKPOINT_BYTES || flushedBytes < walBytes()) {
             return;
         }
-        try {
-            setup.checkpointing(connection);
-            PlainSql.execute(connection, "PRAGMA wal_checkpoint(TRUNCATE)");
-            setup.checkpointed(connection);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("PRAGMA wal_checkpoint(TRUNCATE)");
         } catch (SQLException e) {
             throw new CorrosionException("cannot checkpoint " + file, e);
         }
@@ -320,17 +313,7 @@ public final class SimulatedDatabase implements Database {
 
     @Override
     public Optional<Throwable> writerFailure() {
-        return Optional.ofNullable(writerFailure);
-    }
-
-    @Override
-    public DamageSigns damageSigns() {
-        return damageSigns;
-    }
-
-    @Override
-    public void endWrites(String damage) {
-        writerFailure = SqlErrors.damage(damage);
+        return Optional.empty();
     }
 
     @Override
@@ -345,13 +328,10 @@ public final class SimulatedDatabase implements Database {
         }
         closed = true;
         try {
-            if (writerFailure == null) {
-                setup.closing(connection);
-                setup.checkpointing(connection);
-            }
+            setup.closing(connection);
             reader.close();
             connection.close();
-            setup.closed(writerFailure == null);
+            setup.closed(true);
         } catch (SQLException e) {
             throw new CorrosionException("cannot close " + file, e);
         }

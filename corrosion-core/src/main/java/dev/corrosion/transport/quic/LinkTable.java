@@ -2,7 +2,6 @@ package dev.corrosion.transport.quic;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.feature.Software;
-import dev.corrosion.transport.Contact;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
@@ -20,7 +19,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,7 +57,7 @@ final class LinkTable implements QuicLink.Owner {
     private static final Logger log = LoggerFactory.getLogger(LinkTable.class);
 
     private final LocalNode node;
-    private @Nullable DialSockets dialSockets;
+    private Channel dialSocket;
     private Set<InetSocketAddress> ownAddresses;
     private final Map<InetSocketAddress, Route> routes = new HashMap<>();
     private final Set<QuicLink> links = new HashSet<>();
@@ -74,22 +72,15 @@ final class LinkTable implements QuicLink.Owner {
 
     private @Nullable ScheduledFuture<?> deadline;
 
-    LinkTable(LocalNode node, Set<InetSocketAddress> ownAddresses) {
+    LinkTable(LocalNode node, Channel dialSocket, Set<InetSocketAddress> ownAddresses) {
         this.node = node;
+        this.dialSocket = dialSocket;
         this.ownAddresses = ownAddresses;
     }
 
-    /** Sets the sockets from which links are opened, and closes the previous ones. */
-    void setDialSockets(DialSockets sockets) {
-        DialSockets previous = dialSockets;
-        dialSockets = sockets;
-        if (previous != null) {
-            previous.close();
-        }
-    }
-
-    private DialSockets dialSockets() {
-        return Objects.requireNonNull(dialSockets, "not started");
+    /** Sets the socket from which further links are opened. */
+    void setDialSocket(Channel socket) {
+        dialSocket = socket;
     }
 
     /** Sets the addresses at which this node listens. Nothing is sent to them. */
@@ -100,12 +91,6 @@ final class LinkTable implements QuicLink.Owner {
     /** Returns whether this node listens at an address. */
     boolean isOwn(InetSocketAddress address) {
         return ownAddresses.contains(address);
-    }
-
-    /** See {@link Route#answerer}. */
-    Contact answererAt(InetSocketAddress address) {
-        Route route = routes.get(address);
-        return route == null ? Contact.ANSWERED : route.answerer();
     }
 
     /** Returns the announced software of the peer at an address. Thread-safe. */
@@ -143,7 +128,6 @@ final class LinkTable implements QuicLink.Owner {
     }
 
     private void send(OutgoingMessage message, Route route) {
-        route.expireLink(node.nanoTime().getAsLong(), node.options().connectTimeout());
         QuicLink link = route.link();
         if (link != null && link.isOpen()) {
             message.sendOn(link, node);
@@ -178,13 +162,10 @@ final class LinkTable implements QuicLink.Owner {
     }
 
     private void dial(Route route) {
-        dialSockets().use(route.dialStarted(), socket -> dial(route, socket));
-    }
-
-    private void dial(Route route, Channel socket) {
+        route.dialStarted();
         InetSocketAddress to = route.address();
         int timeout = Math.toIntExact(node.options().connectTimeout().toMillis());
-        QuicChannel.newBootstrap(socket)
+        QuicChannel.newBootstrap(dialSocket)
                 .handler(connections(to))
                 .streamHandler(streams())
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeout)
@@ -277,7 +258,7 @@ final class LinkTable implements QuicLink.Owner {
         if (dialled != null) {
             Route via = route(dialled);
             if (via != null) {
-                via.dialEnded(advertised);
+                via.dialEnded();
                 assign(via, chosen);
             }
         }
@@ -430,9 +411,6 @@ final class LinkTable implements QuicLink.Owner {
         if (route == null || (link.isReady() && !link.wasRefused())) {
             return;
         }
-        if (link.ledToSelf()) {
-            route.dialLedToSelf();
-        }
         dialFailed(route, link.wasRefused());
     }
 
@@ -461,7 +439,7 @@ final class LinkTable implements QuicLink.Owner {
             route.takeWaiting().forEach(message -> message.drop(node, "the transport is closed"));
         }
         new ArrayList<>(links).forEach(QuicLink::closeGracefully);
-        deadline = dialSockets().first().eventLoop().schedule(this::closeAll, graceMillis, TimeUnit.MILLISECONDS);
+        deadline = dialSocket.eventLoop().schedule(this::closeAll, graceMillis, TimeUnit.MILLISECONDS);
         completeIfClosed();
     }
 

@@ -39,9 +39,6 @@ public final class ReadAccess {
             "SELECT name, type, \"notnull\", pk, hidden FROM pragma_table_xinfo(?) ORDER BY cid",
             "SELECT name, type, \"notnull\", pk FROM pragma_table_info(?) ORDER BY cid");
 
-    /** Query by which the command line asks for the packed keys of the rows that one table hides. */
-    public static final String HIDDEN_KEYS = "SELECT pk FROM __corrosion_hidden WHERE tbl = ? COLLATE NOCASE";
-
     private final Corrosion corrosion;
     private final DataSource database;
 
@@ -77,13 +74,9 @@ public final class ReadAccess {
         }
     }
 
-    /** Like {@link #require}, but a client may also ask for the columns of a table that it may read or write, and the hidden keys of one that it may read. */
+    /** Like {@link #require}, but a client may also ask for the columns of a table that it may read or write. */
     public void requireRowsOrColumns(Caller caller, Statement query) {
-        boolean hiddenKeys = query.sql().equals(HIDDEN_KEYS);
-        if (hiddenKeys) {
-            caller.require(Scope.READ);
-        }
-        if ((hiddenKeys || COLUMN_QUERIES.contains(query.sql()))
+        if (COLUMN_QUERIES.contains(query.sql())
                 && !caller.scopes().isEmpty()
                 && query.named().isEmpty()
                 && query.parameters().size() == 1

@@ -3,7 +3,6 @@ package dev.corrosion.cli.backup;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.BackupChecksum;
 import dev.corrosion.internal.DatabaseNames;
-import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.store.DatabaseLock;
 import java.io.IOException;
@@ -112,13 +111,12 @@ final class DatabaseRestore {
                 for (Path old : unfinished) {
                     Files.move(old, aside.resolve(old.getFileName()));
                 }
-                Directories.flush(aside);
                 notes.println("The files of a start that did not get the data were moved to " + aside);
             }
             if (!target.isGlobal()) {
                 Files.deleteIfExists(marker()); // the node would wait for other holders
             }
-            Directories.move(partial, file);
+            Files.move(partial, file);
         } finally {
             Files.deleteIfExists(partial);
         }
@@ -141,7 +139,6 @@ final class DatabaseRestore {
                     Files.createDirectory(next);
                 }
                 give(next);
-                Directories.flushAbove(next);
             }
         }
     }
