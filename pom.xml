@@ -61,15 +61,16 @@
     <!-- The date in all archives, so that the same source gives the same bytes. A release has that of its commit. -->
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- What the product runs on. Newer sets were incomplete when this was chosen: docs/reference/compatibility.md. -->
-    <spring-boot.version>4.1.1</spring-boot.version>
-    <spring-cloud.version>2025.1.2</spring-cloud.version>
+    <!-- What the product runs on. The other supported versions are in .ci/applications. -->
+    <spring-boot.version>4.1.3</spring-boot.version>
+    <spring-cloud.version>2025.1.5</spring-cloud.version>
+    <netty.version>4.2.21.Final</netty.version>
     <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <antlr4.version>4.13.2</antlr4.version>
     <re2j.version>1.8</re2j.version>
     <picocli.version>4.7.7</picocli.version>
-    <pebble.version>4.0.0</pebble.version>
+    <pebble.version>4.2.1</pebble.version>
 
     <!-- What it is checked with. Error Prone 2.42 is the last line that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
@@ -83,6 +84,8 @@
     <maven-compiler-plugin.version>3.14.1</maven-compiler-plugin.version>
     <maven-jar-plugin.version>3.4.1</maven-jar-plugin.version>
     <maven-shade-plugin.version>3.6.1</maven-shade-plugin.version>
+    <reactive-streams.version>1.0.4</reactive-streams.version>
+    <blockhound.version>1.0.15.RELEASE</blockhound.version>
     <maven-surefire-plugin.version>3.5.4</maven-surefire-plugin.version>
     <maven-enforcer-plugin.version>3.6.2</maven-enforcer-plugin.version>
     <exec-maven-plugin.version>3.6.2</exec-maven-plugin.version>
@@ -223,6 +226,14 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Before Spring Boot's, so that the agent has Netty's latest patch. An application gets that of its Spring Boot. -->
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>

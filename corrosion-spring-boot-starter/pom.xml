@@ -60,6 +60,17 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- Live streams in responses of WebFlux -->
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webflux</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor.netty</groupId>
+      <artifactId>reactor-netty-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- corrosion.datasource.mode -->
       <groupId>org.springframework</groupId>
       <artifactId>spring-jdbc</artifactId>
@@ -182,6 +193,12 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor.tools</groupId>
+      <artifactId>blockhound</artifactId>
+      <version>${blockhound.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

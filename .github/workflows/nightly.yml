@@ -22,7 +22,7 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: .ci/nightly
+      - run: .ci/nightly --no-transfer-progress # with an argument it runs only the tests; the other steps have a job each
         timeout-minutes: 190 # before the job's limit, so that the reports are still uploaded
       - name: Upload test reports
         if: failure()
@@ -31,6 +31,28 @@ jobs:
           name: reports-nightly
           path: '**/target/surefire-reports/'
           retention-days: 14
+
+  platforms:
+    name: Step ${{ matrix.step }} (Linux, Java 17)
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        step: [musl, aarch64, images]
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          # The last one is the default. The JVM for musl is made from the first.
+          java-version: |
+            25
+            17
+          cache: maven
+      - run: .ci/${{ matrix.step }}
 
   release:
     name: Two builds of a release (Linux, Java 17)

@@ -42,6 +42,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:
+      actions: read # to download the files of the job "build"
       contents: write
     env:
       GH_TOKEN: ${{ github.token }}

@@ -8,7 +8,8 @@ FROM eclipse-temurin:17-jre
 COPY --from=archive /build/corrosion/ /opt/corrosion/
 # corrosion.yaml and schema/*.sql may be mounted here.
 WORKDIR /etc/corrosion
-RUN install -d -o 10001 -g 10001 /data
+# With the mode of /tmp, any user ID works, such as one that OpenShift assigns. The node makes its own files private.
+RUN install -d -o 10001 -g 10001 -m 1777 /data
 USER 10001:10001
 VOLUME /data
 ENV PATH=/opt/corrosion/bin:$PATH \

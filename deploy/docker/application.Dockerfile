@@ -1,7 +1,6 @@
 # Image of a Spring Boot application with a node. In the application's directory, after its jar has been built:
 #   docker build -f application.Dockerfile --build-arg JAR=target/orders.jar -t registry.example.com/orders:1 .
 #   docker run --read-only -v orders:/data -p 8080:8080 registry.example.com/orders:1
-# Needs glibc: there is no QUIC library for Alpine.
 FROM eclipse-temurin:17-jre AS layers
 ARG JAR=target/*.jar
 WORKDIR /build
@@ -19,7 +18,8 @@ COPY --from=layers /build/layers/application/ ./
 # cannot start here within two minutes, for example without its database, the image has a smaller archive or none.
 RUN timeout 120 java -Xlog:cds=off -Xlog:cds+dynamic=off -XX:ArchiveClassesAtExit=application.jsa -Dspring.context.exit=onRefresh \
     -jar application.jar || true
-RUN install -d -o 10001 -g 10001 /data
+# With the mode of /tmp, any user ID works, such as one that OpenShift assigns. The node makes its own files private.
+RUN install -d -o 10001 -g 10001 -m 1777 /data
 USER 10001:10001
 VOLUME /data
 # The database and everything temporary, such as the unpacked native libraries, are on the volume.

@@ -1,4 +1,4 @@
-# An application that uses the agents of agent.yaml. Its image needs no native libraries and may be based on Alpine.
+# An application that uses the agents of agent.yaml. Its image needs no native libraries.
 # The probes need the dependency spring-boot-starter-actuator in the application.
 apiVersion: apps/v1
 kind: Deployment

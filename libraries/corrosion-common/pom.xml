@@ -17,6 +17,12 @@
   </properties>
 
   <dependencies>
+    <!-- Only for the modules that have Netty themselves. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-common</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>dev.corrosion</groupId>
       <artifactId>corrosion-api</artifactId>

@@ -8,8 +8,8 @@
   <version>1.0</version>
 
   <properties>
-    <spring-boot.version>4.1.1</spring-boot.version>
-    <spring-cloud.version>2025.1.2</spring-cloud.version>
+    <spring-boot.version>4.1.3</spring-boot.version>
+    <spring-cloud.version>2025.1.5</spring-cloud.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>

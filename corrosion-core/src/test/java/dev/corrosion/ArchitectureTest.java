@@ -126,6 +126,10 @@ class ArchitectureTest {
             .definedBy("dev.corrosion.node.verify")
             .layer("time")
             .definedBy("dev.corrosion.node.time")
+            .layer("damage")
+            .definedBy("dev.corrosion.node.damage")
+            .whereLayer("damage")
+            .mayOnlyAccessLayers("runtime", "members", "tombstones", "snapshot", "antientropy")
             .whereLayer("time")
             .mayOnlyAccessLayers("runtime", "antientropy", "replication")
             .whereLayer("node")
@@ -233,6 +237,8 @@ class ArchitectureTest {
     static final ArchRule onlyQuicTransportUsesNetty = noClasses()
             .that()
             .resideOutsideOfPackage("dev.corrosion.transport.quic..")
+            .and()
+            .haveNameNotMatching(".*\\.EventLoopThreads.*") // shared with the servers of other modules
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.netty..");

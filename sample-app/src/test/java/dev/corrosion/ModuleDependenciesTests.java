@@ -127,6 +127,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.client",
                             "dev.corrosion.tls",
+                            "dev.corrosion.crdt.PackedKey",
                             "dev.corrosion.crdt.TableOptions",
                             "dev.corrosion.crdt.replica.ParkedValues",
                             "dev.corrosion.store.DatabaseLock",

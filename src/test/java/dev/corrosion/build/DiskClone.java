@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32;
@@ -18,7 +19,12 @@ public final class DiskClone {
         Files.copy(database, target);
         List<String> lines = new ArrayList<>(Files.readAllLines(actorFile(database)));
         String[] fields = lines.get(0).split(" ", -1);
-        String inode = "ino=" + Files.getAttribute(target, "unix:ino");
+        String inode = Capability.INODES.isPresent()
+                ? "ino=" + Files.getAttribute(target, "unix:ino")
+                : "created="
+                        + Files.readAttributes(target, BasicFileAttributes.class)
+                                .creationTime()
+                                .toMillis();
         String line = String.join(" ", fields[0], inode, fields[2], fields[3], fields[4]);
         CRC32 check = new CRC32();
         check.update(line.getBytes(StandardCharsets.UTF_8));

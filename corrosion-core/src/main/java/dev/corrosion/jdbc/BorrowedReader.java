@@ -2,6 +2,7 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.internal.TransactionTimeoutException;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -52,5 +53,10 @@ final class BorrowedReader extends BorrowedConnection {
     @Override
     void ended(@Nullable Connection connection, boolean commit) {
         readers.release(this, connection);
+    }
+
+    @Override
+    void failed(SQLException failure) {
+        readers.failed(failure);
     }
 }

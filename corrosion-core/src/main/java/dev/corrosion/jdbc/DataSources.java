@@ -50,6 +50,7 @@ public final class DataSources implements AutoCloseable {
         this.onRead = onRead;
         this.transactions = transactions;
         this.readers = new JdbcReaderPool(() -> database.openReader(JdbcReaderPool.CACHE_KIB), timer);
+        readers.reportTo(database.damageSigns());
         database.registerReaders(readers);
     }
 

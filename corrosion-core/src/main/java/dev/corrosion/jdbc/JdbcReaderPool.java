@@ -3,6 +3,7 @@ package dev.corrosion.jdbc;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.store.DamageSigns;
 import dev.corrosion.store.PausableReaders;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -52,6 +53,7 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
     private final Deque<Connection> idle;
     private final Set<BorrowedReader> borrowed;
     private final AtomicBoolean checkScheduled = new AtomicBoolean();
+    private volatile DamageSigns damageSigns = new DamageSigns();
     private volatile boolean closed;
 
     /** Writer thread only. */
@@ -150,6 +152,15 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
             discard(connection);
             throw e;
         }
+    }
+
+    void reportTo(DamageSigns signs) {
+        damageSigns = signs;
+    }
+
+    /** Takes the failure of a borrowed reader. */
+    void failed(SQLException failure) {
+        damageSigns.report(failure);
     }
 
     /** Starts to look for idle connections, until none are borrowed. */

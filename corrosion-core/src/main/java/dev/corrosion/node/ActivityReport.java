@@ -84,6 +84,7 @@ final class ActivityReport {
         parts.context()
                 .database()
                 .writerFailure()
+                .filter(failure -> !parts.damage().isDamaged()) // the state of the node has the remedy
                 .ifPresentOrElse(
                         failure -> database.add(
                                 "nothing can be written until the application is restarted: the writer thread ended with "

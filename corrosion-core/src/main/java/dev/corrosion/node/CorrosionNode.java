@@ -29,11 +29,14 @@ import dev.corrosion.internal.ClusterExit;
 import dev.corrosion.internal.IncidentLog;
 import dev.corrosion.internal.RenewableIdentity;
 import dev.corrosion.internal.SeedRegistry;
+import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.jdbc.DataSources;
 import dev.corrosion.node.antientropy.AntiEntropy;
-import dev.corrosion.node.antientropy.SyncProgress;
 import dev.corrosion.node.antientropy.SyncServer;
+import dev.corrosion.node.damage.DamageWatch;
+import dev.corrosion.node.damage.Healing;
+import dev.corrosion.node.damage.StartCheck;
 import dev.corrosion.node.members.MemberStore;
 import dev.corrosion.node.members.Membership;
 import dev.corrosion.node.members.SeedResolver;
@@ -56,7 +59,6 @@ import dev.corrosion.node.time.ClockSkew;
 import dev.corrosion.node.time.RowExpiry;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.verify.Verifier;
-import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.Statements;
@@ -86,15 +88,13 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
 /** A running node: creates its components in the order of their dependencies, connects them, and closes them in reverse order. */
-final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, IncidentLog, RenewableIdentity {
+final class CorrosionNode
+        implements Corrosion, WriteSubmitter, ClusterExit, IncidentLog, RenewableIdentity, SpooledRows.Source {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionNode.class);
 
     private static final int LEAVE_TIMEOUT_SECONDS = 2;
     private static final int LAST_WRITE_SECONDS = 10;
-
-    /** A migration may copy whole tables. */
-    private static final Duration MIGRATION_TIMEOUT = Duration.ofMinutes(10);
 
     private final CorrosionOptions options;
     private final NodeContext context;
@@ -123,10 +123,14 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
         ClusterBinding binding = ClusterBinding.of(options, () -> ClusterTransport.seeds(options));
         SeedResolver seeds = new SeedResolver(options.cluster().bootstrap(), registry, host.newExecutor("seeds", 1, 1));
         Replica replica = new Replica(host::newActorId, options.keepIdentity());
+        StartCheck check = StartCheck.run(
+                options.database(),
+                registry != null || !options.cluster().bootstrap().isEmpty(),
+                host.incidents());
         Database database = host.openDatabase(options, replica);
         try {
-            StartupState state = Futures.join(database.writeInternal(
-                    connection -> StartupState.load(connection, replica, options, host.clock(), seeds.listsHolders())));
+            StartupState state = Futures.join(database.writeInternal(connection ->
+                    StartupState.load(connection, replica, options, host.clock(), seeds.listsHolders(), check)));
             Transport transport =
                     host.openTransport(options, binding, replica.own().id());
             try {
@@ -200,8 +204,7 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
                 guard,
                 bandwidth,
                 policy,
-                new SyncProgress(
-                        context, membership, replication.applier(), state.start(context.self()), state.memory()),
+                state.progress(context, membership, replication.applier()),
                 readers);
         this.verifier = new Verifier(context, readers, membership, tombstones, subscriptions, guard);
         this.security = new NodeSecurity(context, membership::ban);
@@ -233,7 +236,9 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
                 new Backups(context.database(), context.counters(), context.clock()),
                 clocks,
                 new RowExpiry(context, clocks, antiEntropy, replication.writer(), readers),
-                new IdentityRenewal(context, replication.writer(), membership));
+                new IdentityRenewal(context, replication.writer(), membership),
+                new DamageWatch(context, membership, antiEntropy.progress()),
+                new Healing(context, antiEntropy, tombstones, this::carriedOver));
         this.operations = new NodeOperations(
                 parts,
                 new TableStatistics(context, tombstones::horizon, readers),
@@ -241,19 +246,27 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
                 policy.isNever() ? null : antiEntropy::replaceDatabase);
     }
 
+    private void carriedOver(long version) {
+        subscriptions.changed(
+                context.replica().tables().stream().map(ReplicatedTable::name).collect(Collectors.toSet()));
+        replication.publish(version, null);
+    }
+
     private void start(StartupState state) {
+        parts.healing().start(state.healing());
         replication.start(antiEntropy, parts.identity()::giveUp);
         membership.reportCopiesTo(parts.identity());
-        parts.tombstones().start(new TombstoneListener());
+        parts.tombstones().start(new TombstoneListener(parts));
         context.transport().start(new PeerMessageRouter(parts));
         security.start();
         membership.start(state.members());
         antiEntropy.start();
         verifier.start();
+        parts.damage().start();
         if (state.unfinished() != null) {
             parts.identity().complete(state.unfinished(), () -> syncState().isCurrent());
         }
-        followTableOptions();
+        reload().followTableOptions();
         log.debug(
                 "Node {} ({}) listens on {}",
                 options.name(),
@@ -267,40 +280,6 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
         return this;
     }
 
-    private void followTableOptions() {
-        parts.clocks().schemaChanged();
-        parts.expiry().schemaChanged();
-    }
-
-    /** Carries out the decisions of the tombstone collection. */
-    private final class TombstoneListener implements TombstoneCollector.Listener {
-
-        @Override
-        public CompletableFuture<Boolean> behind(ActorId peer) {
-            return antiEntropy.replaceDatabase(peer);
-        }
-
-        @Override
-        public boolean isCurrent() {
-            return syncState().isCurrent();
-        }
-
-        @Override
-        public void stuck(String reason) {
-            replication.writer().refuse(reason);
-        }
-
-        @Override
-        public void recovered(String reason) {
-            replication.writer().stopRefusing(reason);
-        }
-
-        @Override
-        public void recorded(long version) {
-            replication.publish(version, null);
-        }
-    }
-
     @Override
     public ActorId actorId() {
         return context.self();
@@ -309,6 +288,9 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
     @Override
     public void whenRenewalIsDue(Runnable reopen) {
         parts.identity().whenDue(reopen);
+        if (!parts.identity().isNamed()) { // healing takes a new ID too
+            parts.damage().whenReopeningHelps(reopen);
+        }
     }
 
     @Override
@@ -367,6 +349,16 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
         }
         replication.beforeRead();
         return context.database().read(connection -> Statements.query(connection, statement));
+    }
+
+    @Override
+    public void query(Statement statement, SpooledRows rows) {
+        rows.keepBeside(options.database());
+        if (MemberQueries.is(statement)) {
+            query(statement).forEach(rows::add);
+        } else {
+            forEachRow(statement, rows::add);
+        }
     }
 
     @Override
@@ -463,27 +455,12 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
     @Override
     public SchemaPlan migrate(List<SchemaSource> schema, boolean allowDestructive) {
         requireOpen();
-        CompletableFuture<SchemaPlan> plan = new CompletableFuture<>();
-        Futures.join(replication
-                .writer()
-                .writeAlone(
-                        connection -> {
-                            plan.complete(SchemaMigration.reload(
-                                    connection,
-                                    context.replica().schema(),
-                                    schema,
-                                    allowDestructive,
-                                    options.application(),
-                                    context.clock().instant()));
-                            context.schema().set(List.copyOf(schema));
-                            subscriptions.changed(context.replica().tables().stream()
-                                    .map(ReplicatedTable::name)
-                                    .collect(Collectors.toSet()));
-                        },
-                        MIGRATION_TIMEOUT));
-        antiEntropy.tables().migrated();
-        followTableOptions();
-        return plan.join();
+        SchemaReload reload = reload();
+        return reload.finish(Futures.join(reload.submit(schema, allowDestructive)));
+    }
+
+    SchemaReload reload() {
+        return new SchemaReload(parts);
     }
 
     @Override
@@ -559,6 +536,8 @@ final class CorrosionNode implements Corrosion, WriteSubmitter, ClusterExit, Inc
         stalls.close();
         security.close();
         disk.close();
+        parts.damage().close();
+        parts.healing().close();
         seeds.close();
         antiEntropy.stop();
         readers.shutdownNow();

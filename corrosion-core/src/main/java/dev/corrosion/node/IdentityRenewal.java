@@ -59,6 +59,10 @@ final class IdentityRenewal implements MemberRuns.Listener {
         this.members = members;
     }
 
+    boolean isGivenUp() {
+        return givenUp;
+    }
+
     /** Returns why writes are refused, if they are. */
     Optional<String> refusal() {
         return givenUp && !willReopen ? Optional.of(REFUSAL) : Optional.empty();
@@ -80,7 +84,7 @@ final class IdentityRenewal implements MemberRuns.Listener {
     }
 
     /** Returns whether the configuration depends on this actor ID, so that only an operator may change it. */
-    private boolean isNamed() {
+    boolean isNamed() {
         CorrosionOptions options = context.options();
         ActorId self = context.self();
         return options.keepIdentity()

@@ -1,12 +1,13 @@
 package dev.corrosion.node;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeMetric;
 import dev.corrosion.NodeMetric.Kind;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.crdt.HiddenTable;
-import dev.corrosion.ledger.VersionRange;
+import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.store.DatabaseLoad;
 import dev.corrosion.subscription.SubscriptionLoad;
 import dev.corrosion.transport.TransportLinks;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /** All metrics of a node: its counters, and gauges that are computed when they are read. */
 final class NodeGauges {
@@ -80,11 +82,19 @@ final class NodeGauges {
     }
 
     private void data(List<NodeMetric> all, DatabaseLoad load) {
-        long missing = parts.context().ledger().snapshot().values().stream()
-                .flatMap(versions -> versions.gaps().ranges().stream())
-                .mapToLong(VersionRange::size)
-                .sum();
+        Predicate<ActorId> expected = StatusReport.expectedActors(parts);
+        long missing = 0;
+        long lost = 0;
+        for (Map.Entry<ActorId, ActorVersions> actor :
+                parts.context().ledger().snapshot().entrySet()) {
+            if (expected.test(actor.getKey())) {
+                missing += actor.getValue().gaps().size();
+            } else {
+                lost += actor.getValue().gaps().size();
+            }
+        }
         all.add(gauge("corrosion.versions.missing", "", "Versions known to exist that are missing here", missing));
+        all.add(gauge("corrosion.versions.lost", "", "Missing versions of nodes that are no longer members", lost));
         all.add(gauge(
                 "corrosion.rows.incomplete",
                 "",

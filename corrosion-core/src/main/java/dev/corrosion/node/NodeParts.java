@@ -1,6 +1,8 @@
 package dev.corrosion.node;
 
 import dev.corrosion.node.antientropy.AntiEntropy;
+import dev.corrosion.node.damage.DamageWatch;
+import dev.corrosion.node.damage.Healing;
 import dev.corrosion.node.members.Membership;
 import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.NodeContext;
@@ -27,4 +29,6 @@ record NodeParts(
         Backups backups,
         ClockSkew clocks,
         RowExpiry expiry,
-        IdentityRenewal identity) {}
+        IdentityRenewal identity,
+        DamageWatch damage,
+        Healing healing) {}

@@ -11,6 +11,7 @@ import dev.corrosion.schema.StoredSchema;
 import dev.corrosion.spi.CorrosionProvider;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseLock;
+import dev.corrosion.store.SqlErrors;
 import dev.corrosion.transport.TransportFactory;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,6 +51,11 @@ public final class NodeProvider implements CorrosionProvider {
     /** Returns whether a node of any process has this database open. A node that opens it at the same moment may fail. */
     public static boolean isOpen(Path database) {
         return DatabaseLock.isTaken(database);
+    }
+
+    /** Returns whether an error of SQLite says that its file is damaged. */
+    public static boolean isDamage(Throwable failure) {
+        return SqlErrors.isDamaged(failure);
     }
 
     /** See {@link StoredSchema#read}. */

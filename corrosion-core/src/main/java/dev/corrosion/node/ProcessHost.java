@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -30,9 +31,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 
 /** Clock, threads, files and sockets of this process. */
 public final class ProcessHost implements Host {
@@ -41,9 +42,8 @@ public final class ProcessHost implements Host {
 
     private final Incidents incidents = new Incidents(clock());
 
-    private final Scheduler subscribers = pool(
-                    "subscribers", Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE, Integer.MAX_VALUE)
-            .asScheduler();
+    private final Pool subscriberThreads = Pool.growing("corrosion-subscribers", reporter("subscribers"));
+    private final Scheduler subscribers = subscriberThreads.asScheduler();
 
     /** Null for QUIC. */
     private final @Nullable TransportFactory transports;
@@ -135,6 +135,13 @@ public final class ProcessHost implements Host {
     @Override
     public Scheduler subscribers() {
         return subscribers;
+    }
+
+    @Override
+    public List<String> warnings() {
+        return Stream.of(subscriberThreads.warnings(), Pool.elasticWarnings())
+                .flatMap(List::stream)
+                .toList();
     }
 
     @Override

@@ -8,7 +8,13 @@ import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.node.antientropy.SyncMarks;
+import dev.corrosion.node.antientropy.SyncProgress;
+import dev.corrosion.node.damage.Healing;
+import dev.corrosion.node.damage.StartCheck;
 import dev.corrosion.node.members.MemberStore;
+import dev.corrosion.node.replication.Applier;
+import dev.corrosion.node.runtime.MemberView;
+import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.schema.SchemaMigration;
@@ -20,6 +26,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +37,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param runs the members, and this node under its previous identity
  * @param unfinished previous identity, if the ledger lacks some of the versions that it had used
+ * @param healing whether it takes the place of a damaged database, and has not healed yet
+ * @param lostWrites see {@link StartCheck#hasLostWrites}
  */
 record StartupState(
         Ledger ledger,
@@ -38,7 +47,9 @@ record StartupState(
         @Nullable PreviousIdentity unfinished,
         TombstoneCollector.State tombstones,
         boolean joining,
-        SyncStateMachine.Memory memory) {
+        SyncStateMachine.Memory memory,
+        boolean healing,
+        boolean lostWrites) {
 
     private static final Logger log = LoggerFactory.getLogger(StartupState.class);
 
@@ -48,9 +59,18 @@ record StartupState(
      * @param named whether it is a named database, which expects other holders even if it has no seed nodes
      */
     static StartupState load(
-            Connection connection, Replica replica, CorrosionOptions options, Clock clock, boolean named)
+            Connection connection,
+            Replica replica,
+            CorrosionOptions options,
+            Clock clock,
+            boolean named,
+            StartCheck check)
             throws SQLException {
+        boolean isNew =
+                PlainSql.number(connection, "SELECT count(*) FROM sqlite_schema WHERE name = '__corrosion_heads'") == 0;
+        boolean healing = check.isHealedBy(replica.own(), isNew);
         MemberStore.createTable(connection); // declared views may read it
+        MemberStore.remember(connection, check.members(), clock.millis());
         // Rows of a table that becomes replicated are changes of this actor, so this is a recorded transaction.
         replica.recorder().begin(clock.instant());
         SchemaMigration.apply(
@@ -61,12 +81,13 @@ record StartupState(
                 options.application(),
                 clock.instant());
         long version = replica.recorder().finish().version();
-        if (options.cluster().bootstrap().isEmpty()) {
+        boolean expectsPeers = healing || !options.cluster().bootstrap().isEmpty();
+        if (!expectsPeers) {
             SyncMarks.clearJoining(connection);
         } else {
             SyncMarks.setJoiningIfNew(connection);
         }
-        if (named || !options.cluster().bootstrap().isEmpty()) {
+        if (named || expectsPeers) {
             InsertStatement.markClustered(connection);
         }
         label(
@@ -96,6 +117,7 @@ record StartupState(
         List<MemberRecord> others = members.stream()
                 .filter(member -> !member.id().equals(replica.own().id()))
                 .toList();
+        replica.own().hasMembers(!isNew && !others.isEmpty());
         return new StartupState(
                 ledger,
                 members,
@@ -103,7 +125,9 @@ record StartupState(
                 previous,
                 TombstoneCollector.State.load(connection, replica, ledger, clock),
                 SyncMarks.isJoining(connection),
-                SyncMarks.load(connection, others, replica.own().isCopy()));
+                SyncMarks.load(connection, others, replica.own().isCopy()),
+                healing,
+                check.hasLostWrites());
     }
 
     /** Records which database this is, so that a backup of it is not restored into another one. */
@@ -113,8 +137,17 @@ record StartupState(
         }
     }
 
+    SyncProgress progress(NodeContext context, MemberView view, Applier applier) {
+        Optional<String> reason =
+                healing ? Optional.of(Healing.reason(context.database().file())) : Optional.empty();
+        return new SyncProgress(context, view, applier, start(context.self()), memory, reason, lostWrites);
+    }
+
     /** Returns what the database has had of a cluster. */
-    InitialSync.Start start(ActorId self) {
+    private InitialSync.Start start(ActorId self) {
+        if (healing) {
+            return InitialSync.Start.HEALING;
+        }
         if (joining) {
             return InitialSync.Start.JOINING;
         }

@@ -1,6 +1,8 @@
 package dev.corrosion.node;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.CorrosionException;
+import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.crdt.ReplicatedTable;
@@ -9,7 +11,10 @@ import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
+import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.ReadTask;
+import dev.corrosion.store.SqlErrors;
 import dev.corrosion.store.SqliteVersion;
 import dev.corrosion.store.Statements;
 import java.time.Duration;
@@ -21,6 +26,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Collects {@link NodeStatus}. */
@@ -36,8 +43,8 @@ final class StatusReport {
 
     static NodeStatus of(NodeParts parts) {
         Database database = parts.context().database();
-        Map<ActorId, NodeStatus.Versions> versions =
-                versions(database, parts.context().ledger());
+        Map<ActorId, NodeStatus.Versions> versions = versions(
+                read(database, PartialVersions::list, Map.of()), parts.context().ledger());
         NodeActivity activity = ActivityReport.of(parts);
         return new NodeStatus(
                 parts.context().self(),
@@ -64,8 +71,20 @@ final class StatusReport {
                 Objects.requireNonNull(Software.current().version()));
     }
 
-    private static Map<ActorId, NodeStatus.Versions> versions(Database database, Ledger ledger) {
-        Map<ActorId, SortedMap<Long, Long>> partial = database.read(PartialVersions::list);
+    /** The status must be there to tell of damage, which such a failure makes known. */
+    private static <T> T read(Database database, ReadTask<T> task, T ifDamaged) {
+        try {
+            return database.read(task);
+        } catch (CorrosionException e) {
+            if (SqlErrors.isDamaged(e)) {
+                return ifDamaged;
+            }
+            throw e;
+        }
+    }
+
+    private static Map<ActorId, NodeStatus.Versions> versions(
+            Map<ActorId, SortedMap<Long, Long>> partial, Ledger ledger) {
         Map<ActorId, NodeStatus.Versions> versions = new TreeMap<>();
         ledger.snapshot()
                 .forEach((actor, held) ->
@@ -86,22 +105,35 @@ final class StatusReport {
                         .toList());
     }
 
+    /** Selects the actors whose missing versions are not {@linkplain NodeStatus#lostVersions lost}. Does not block. */
+    static Predicate<ActorId> expectedActors(NodeParts parts) {
+        if (!parts.antiEntropy().progress().state().synced()) {
+            return actor -> true;
+        }
+        return parts.membership().members().stream()
+                .filter(member -> member.state() != Member.State.LEFT)
+                .map(MemberRecord::id)
+                .collect(Collectors.toSet())::contains;
+    }
+
     private static List<String> warnings(NodeParts parts, Map<ActorId, NodeStatus.Versions> versions) {
         Instant now = parts.context().clock().instant();
         List<String> warnings = new ArrayList<>();
         parts.context().replica().hidden().tables().forEach(table -> warnings.add(table.describe()));
         warnings.addAll(parts.replication().applier().rejections());
+        Predicate<ActorId> expected = expectedActors(parts);
         versions.forEach((actor, held) -> held.partial().stream()
-                .filter(partial -> partial.since().isBefore(now.minus(LONG_PARTIAL)))
+                .filter(partial -> expected.test(actor) && partial.since().isBefore(now.minus(LONG_PARTIAL)))
                 .limit(MAX_PARTIAL_WARNINGS)
                 .forEach(partial -> warnings.add("version " + partial.version() + " of " + actor
                         + " has been incomplete since " + partial.since()
                         + ": it is requested again, but no connected member has the rest")));
         warnings.addAll(parts.antiEntropy().tables().conflicts());
 
-        warnings.addAll(parts.context().database().read(SqliteVersion::warnings));
+        warnings.addAll(read(parts.context().database(), SqliteVersion::warnings, List.of()));
         warnings.addAll(parts.verifier().warnings());
         warnings.addAll(parts.stalls().stalled());
+        warnings.addAll(parts.context().host().warnings());
         warnings.addAll(parts.context().host().incidents().warnings());
         warnings.addAll(parts.replication().applier().holdBack().warnings());
         warnings.addAll(parts.membership().connectivity().warnings());
@@ -111,12 +143,13 @@ final class StatusReport {
         warnings.addAll(parts.expiry().warnings());
         warnings.addAll(parts.backups().warnings());
         warnings.addAll(parts.antiEntropy().leftOut().warnings());
+        warnings.addAll(parts.healing().warnings());
         List<String> tables = parts.context().replica().tables().stream()
                 .map(ReplicatedTable::name)
                 .toList();
         for (ReservedTables owner : ReservedTables.ALL) {
-            warnings.addAll(
-                    owner.warnings(tables, sql -> parts.context().database().read(c -> Statements.query(c, sql))));
+            warnings.addAll(owner.warnings(
+                    tables, sql -> read(parts.context().database(), c -> Statements.query(c, sql), List.of())));
         }
         return warnings;
     }

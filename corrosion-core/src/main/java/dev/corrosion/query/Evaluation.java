@@ -120,7 +120,7 @@ public final class Evaluation {
             throw new IllegalStateException("already started");
         }
         if (engine.schemaVersion(snapshot) != analysis.schemaVersion()) {
-            analysis = engine.analyze(snapshot, query);
+            analysis = engine.current(snapshot, query, analysis);
             plan = analysis.plan();
             planned();
         }
@@ -232,11 +232,7 @@ public final class Evaluation {
     }
 
     private List<ResultChange> analyzeAgain(Connection snapshot, ChangedRows changed) throws SQLException {
-        QueryAnalysis again = engine.analyze(snapshot, query);
-        if (!again.columns().equals(analysis.columns())) {
-            throw new CorrosionException(
-                    "the schema has changed, and with it the columns of the query: subscribe again");
-        }
+        QueryAnalysis again = engine.current(snapshot, query, analysis);
         QueryAnalysis before = analysis;
         Plan planBefore = plan;
         analysis = again;

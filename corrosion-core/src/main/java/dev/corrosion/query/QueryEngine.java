@@ -85,6 +85,19 @@ public final class QueryEngine {
         return made;
     }
 
+    /** Returns the known analysis of a query, or a new one if the schema has changed; fails as {@link #analyze}. */
+    public QueryAnalysis current(Connection connection, Statement query, QueryAnalysis known) throws SQLException {
+        if (schemaVersion(connection) == known.schemaVersion()) {
+            return known;
+        }
+        QueryAnalysis again = analyze(connection, query);
+        if (!again.columns().equals(known.columns())) {
+            throw new CorrosionException(
+                    "the schema has changed, and with it the columns of the query: subscribe again");
+        }
+        return again;
+    }
+
     /**
      * Creates an evaluation of a query with its parameters. It has not been started.
      *

@@ -10,7 +10,6 @@ import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.store.SqlErrors;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -65,7 +64,7 @@ public final class SchemaMigration {
     }
 
     static Connection openToRead(Path database) throws SQLException {
-        if (!Files.exists(database)) {
+        if (database.toFile().length() == 0) { // SQLite would delete the WAL of an empty file
             return DriverManager.getConnection("jdbc:sqlite::memory:");
         }
         SQLiteConfig config = new SQLiteConfig();

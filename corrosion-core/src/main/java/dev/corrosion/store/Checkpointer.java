@@ -58,6 +58,7 @@ final class Checkpointer {
     private static final Logger log = LoggerFactory.getLogger(Checkpointer.class);
 
     private final Connection connection;
+    private final ConnectionSetup setup;
     private final Path wal;
     private final ReaderPool readers;
     private final FileGuard files;
@@ -67,8 +68,12 @@ final class Checkpointer {
     private long due = nextAfter(0);
     private long last;
 
+    /** Whether the last checkpoint has moved all of the WAL into the file. */
+    private boolean complete;
+
     Checkpointer(
             Connection connection,
+            ConnectionSetup setup,
             Path wal,
             ReaderPool readers,
             FileGuard files,
@@ -76,6 +81,7 @@ final class Checkpointer {
             Runnable flushSoon) {
         this.flushSoon = flushSoon;
         this.connection = connection;
+        this.setup = setup;
         this.wal = wal;
         this.readers = readers;
         this.files = files;
@@ -118,6 +124,9 @@ final class Checkpointer {
             } else if (bytes >= PAUSE_BYTES) {
                 truncate(readers.pause(PAUSE));
             }
+            if (complete) {
+                note(() -> setup.checkpointed(connection));
+            }
             due = nextAfter(walBytes());
         } catch (SQLException e) {
             if (SqlErrors.isFatal(e)) {
@@ -151,9 +160,14 @@ final class Checkpointer {
     private boolean checkpoint(String mode) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("PRAGMA busy_timeout = " + FOREIGN_READERS_MILLIS);
-            incrementChangeCounter(statement);
+            complete = false;
+            note(() -> setup.checkpointing(connection));
+            // Increments the change counter in the file's header, which identifies older copies of the file.
+            note(() -> ConnectionFactory.rewriteHeader(statement));
             try (ResultSet row = statement.executeQuery("PRAGMA wal_checkpoint(" + mode + ")")) {
-                return row.next() && row.getInt(1) == 0;
+                boolean ended = row.next() && row.getInt(1) == 0;
+                complete = ended && row.getLong(2) == row.getLong(3);
+                return ended;
             } finally {
                 files.checkpointed();
                 statement.execute("PRAGMA busy_timeout = " + ConnectionFactory.BUSY_TIMEOUT_MILLIS);
@@ -161,15 +175,19 @@ final class Checkpointer {
         }
     }
 
-    /** Increments the change counter in the file's header, which identifies older copies of the file. */
-    private static void incrementChangeCounter(Statement statement) throws SQLException {
+    private interface Note {
+        void write() throws SQLException;
+    }
+
+    /** Writes something that only serves to recognize older files. */
+    private static void note(Note note) throws SQLException {
         try {
-            ConnectionFactory.rewriteHeader(statement);
+            note.write();
         } catch (SQLException e) {
             if (SqlErrors.isFatal(e)) {
                 throw e;
             }
-            log.debug("Failed to update the header of the database: {}", e.toString()); // possible on a full disk
+            log.debug("Failed to note a checkpoint in the database: {}", e.toString()); // possible on a full disk
         }
     }
 

@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Synchronous;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.OpeningException.Reason;
+import dev.corrosion.internal.UnpackedSqlite;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.sql.PlainSql;
 import java.nio.file.Path;
@@ -114,10 +115,18 @@ final class ConnectionFactory {
         }
     }
 
-    private static SQLiteConfig common(int cacheKib) {
+    /**
+     * Returns the base of the settings for connections that write. After an INSERT the driver would otherwise leave a query for the
+     * generated key open, with which SQLite refuses VACUUM and DROP TABLE.
+     */
+    static SQLiteConfig newConfig() {
         Properties properties = new Properties();
         properties.setProperty("jdbc.get_generated_keys", "false"); // older drivers have no setter for it
-        SQLiteConfig config = new SQLiteConfig(properties);
+        return new SQLiteConfig(properties);
+    }
+
+    private static SQLiteConfig common(int cacheKib) {
+        SQLiteConfig config = newConfig();
         config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);
         config.setCacheSize(-cacheKib);
         // Rows arrive from other nodes in any order: a reference may arrive before its target.
@@ -127,7 +136,7 @@ final class ConnectionFactory {
 
     private static Connection open(Path file, SQLiteConfig config) {
         try {
-            return config.createConnection("jdbc:sqlite:" + file);
+            return UnpackedSqlite.deleteAfter(config.createConnection("jdbc:sqlite:" + file));
         } catch (SQLException e) {
             throw explain(file, e);
         }

@@ -39,6 +39,12 @@ public interface ConnectionSetup {
      */
     default void replaced(Connection connection) throws SQLException {}
 
+    /** Called before a checkpoint, outside a transaction. It takes place even if this fails. */
+    default void checkpointing(Connection connection) throws SQLException {}
+
+    /** Called after a checkpoint that has moved all of the WAL into the file, except for the last one; outside a transaction. */
+    default void checkpointed(Connection connection) throws SQLException {}
+
     /** Called before the connection is closed in an orderly way, outside a transaction. */
     default void closing(Connection connection) throws SQLException {}
 

@@ -147,6 +147,12 @@ public interface Database extends AutoCloseable {
     /** Returns the failure that ended the writer thread. Nothing can be written until the file is opened again. */
     Optional<Throwable> writerFailure();
 
+    /** Returns where errors are reported that may mean a damaged file. Users of {@link #openReader} report theirs. */
+    DamageSigns damageSigns();
+
+    /** Ends the writer thread, since writes would spread this damage. Does not block. */
+    void endWrites(String damage);
+
     /** Returns {@link DatabaseLoad#diskError}, without asking the file system. */
     Optional<String> diskError();
 

@@ -88,7 +88,7 @@ public final class DatabaseBackup {
 
     /** Opens a file that nobody else uses with the fastest settings. A crash leaves it unusable. */
     public static Connection openExclusive(Path file) throws SQLException {
-        SQLiteConfig config = new SQLiteConfig();
+        SQLiteConfig config = ConnectionFactory.newConfig();
         config.setJournalMode(SQLiteConfig.JournalMode.MEMORY);
         config.setSynchronous(SQLiteConfig.SynchronousMode.OFF);
         config.setLockingMode(SQLiteConfig.LockingMode.EXCLUSIVE);

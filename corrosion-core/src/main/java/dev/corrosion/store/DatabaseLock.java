@@ -48,7 +48,13 @@ public final class DatabaseLock implements AutoCloseable {
         return Files.exists(database.resolveSibling(database.getFileName() + ".lock")) && isTaken(database);
     }
 
-    static DatabaseLock take(Path database) {
+    /** Returns the path by which a database is locked, and beside which its other files are. Creates the directories. */
+    public static Path realPath(Path database) {
+        return SqliteDatabase.resolve(database.toAbsolutePath().normalize());
+    }
+
+    /** Locks the database with this {@link #realPath}. */
+    public static DatabaseLock take(Path database) {
         try {
             RenewableFileLock gate = open(database, ".gate");
             try {

@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Whether the disk refuses writes. A commit alone does not show that it has room again, since small ones fit into blocks that the
@@ -18,10 +21,19 @@ final class DiskState {
     /** Space that a disk must have to count as no longer full. */
     private static final int ROOM_BYTES = 256 << 10;
 
+    /** A disk with a little room refuses and takes writes in turns. */
+    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private static final Logger log = LoggerFactory.getLogger(DiskState.class);
+
+    private final Path database;
     private final Path probe;
+    private long loggedAt = System.nanoTime() - QUIET_NANOS;
+    private boolean logged;
     private volatile @Nullable String error;
 
     DiskState(Path database) {
+        this.database = database;
         this.probe = database.resolveSibling(database.getFileName() + ".probe");
     }
 
@@ -34,6 +46,12 @@ final class DiskState {
     void failed(Throwable reason) {
         SQLException refusal = SqlErrors.diskRefusal(reason);
         if (refusal != null) {
+            if (!logged && System.nanoTime() - loggedAt >= QUIET_NANOS) {
+                logged = true;
+                loggedAt = System.nanoTime();
+                log.error(
+                        "Cannot write {}; the node tries again until it can: {}", database, SqlErrors.explain(refusal));
+            }
             error = SqlErrors.explain(refusal);
         }
     }
@@ -41,6 +59,10 @@ final class DiskState {
     /** Records a commit that has changed rows after an {@link #error}. */
     void written() {
         if (hasRoom()) {
+            if (logged) {
+                log.info("Resolved: {} can be written again", database);
+            }
+            logged = false;
             error = null;
         }
     }

@@ -108,6 +108,12 @@ final class FileLossHandler {
                 + " Stop a node before you restore its database");
     }
 
+    /** Handles a file that was emptied or has lost its header. Its WAL stays, since that may be all that is left. */
+    static FileLostException keepWal(Path file) {
+        String problem = "the database file " + file + " has lost its beginning while the node was using it";
+        return new FileLostException(problem, new SQLException(problem, null, SqlErrors.NOT_A_DATABASE));
+    }
+
     /** Handles a WAL that was deleted and cannot be restored: moves its content into the file. */
     static FileLostException checkpointWal(Connection writer, Path file) {
         String problem = "another program has deleted the WAL of the database " + file

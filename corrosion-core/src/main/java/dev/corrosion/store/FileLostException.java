@@ -10,4 +10,8 @@ final class FileLostException extends CorrosionException {
     FileLostException(String message) {
         super(message);
     }
+
+    FileLostException(String message, Throwable cause) {
+        super(message, cause);
+    }
 }

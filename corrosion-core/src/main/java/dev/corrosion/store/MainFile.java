@@ -3,11 +3,14 @@ package dev.corrosion.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * File of an open database, without its WAL. Detects that another file has its name, or that another database was
@@ -33,6 +36,10 @@ final class MainFile {
     private static final int CHANGE_COUNTER = 24;
     private static final int PAGES = 28;
     private static final int AFTER_FREE_LIST = 40;
+    private static final ByteBuffer MAGIC = ByteBuffer.wrap("SQLite format 3".getBytes(StandardCharsets.US_ASCII));
+
+    private static final int HEADER_LOOKS = 50;
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Path file;
     private final FileChannel channel;
@@ -100,6 +107,19 @@ final class MainFile {
         return header.remaining() < HEADER_BYTES // everything was still in the WAL
                 || differsOnlyInAllocation(now)
                 || now.getInt(CHANGE_COUNTER) - header.getInt(CHANGE_COUNTER) > (checkpointing ? -1 : 0);
+    }
+
+    /** Returns whether the file is no database. It waits a moment, since a file that is being overwritten is empty at first. */
+    boolean staysWithoutHeader() throws IOException {
+        for (int i = 0; i < HEADER_LOOKS; i++) {
+            ByteBuffer now = readHeader();
+            if (now.remaining() == HEADER_BYTES
+                    && now.slice(0, MAGIC.remaining()).equals(MAGIC)) {
+                return false;
+            }
+            LockSupport.parkNanos(LOOK_NANOS);
+        }
+        return true;
     }
 
     /** The counter stays the same between two checkpoints of another program, while pages are added or freed. */

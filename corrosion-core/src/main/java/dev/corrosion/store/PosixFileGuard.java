@@ -204,7 +204,7 @@ final class PosixFileGuard implements FileGuard {
         }
         if (state == State.WRITTEN) {
             if (!main.isSameDatabase(checkpointing)) {
-                throw FileLossHandler.discardWal(file);
+                throw main.staysWithoutHeader() ? FileLossHandler.keepWal(file) : FileLossHandler.discardWal(file);
             }
             main.checkpointed();
         }

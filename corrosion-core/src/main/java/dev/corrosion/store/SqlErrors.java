@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
@@ -18,6 +19,8 @@ public final class SqlErrors {
     public static final int CONSTRAINT = 19;
     public static final int MISMATCH = 20;
     private static final int GENERIC = 1;
+    private static final int LOCKED = 6;
+    private static final int MISUSE = 21;
     private static final int NO_MEMORY_LEFT = 7;
     static final int READ_ONLY = 8;
     static final int IO_ERROR = 10;
@@ -91,6 +94,26 @@ public final class SqlErrors {
         return code == CONSTRAINT || code == MISMATCH || code == TOO_BIG || code == GENERIC;
     }
 
+    /** Returns whether SQLite has refused a statement, whatever the state of the disk and the memory. */
+    public static boolean isCausedByStatement(SQLException e) {
+        return isCausedByRow(e) || code(e) == LOCKED || code(e) == MISUSE;
+    }
+
+    /** Returns whether reading a damaged file has failed for what it contains or lacks, so that another attempt would not help. */
+    public static boolean isCausedByContent(SQLException e) {
+        return isDamage(e) || isCausedByRow(e) || code(e) == READ_ONLY; // a missing entry would have to be written
+    }
+
+    /** Returns the error for damage that SQLite cannot notice. */
+    public static SQLException damage(String reason) {
+        return new SQLException(reason, null, CORRUPT);
+    }
+
+    /** Returns the level for a failed write that is repeated. A disk that refuses writes is logged once, by the database. */
+    public static Level levelOf(Throwable failure, Level usual) {
+        return diskRefusal(failure) == null ? usual : Level.DEBUG;
+    }
+
     /** Returns the message of SQLite. */
     public static String reason(SQLException e) {
         return SqliteMessages.reason(e);
@@ -110,7 +133,8 @@ public final class SqlErrors {
                         ". A database file or a temporary file cannot be opened: check the permissions, the"
                                 + " directory for temporary files (SQLITE_TMPDIR) and the limit of open files"
                                 + " (ulimit -n)";
-                    case CORRUPT, NOT_A_DATABASE -> ". The database file is damaged: stop the node, and " + START_ANEW;
+                    case CORRUPT, NOT_A_DATABASE ->
+                        ". The database file is damaged; the status of the node says how it heals";
                     case READ_ONLY ->
                         ". The database file or its directory is not writable: check the permissions and the mount"
                                 + " options";

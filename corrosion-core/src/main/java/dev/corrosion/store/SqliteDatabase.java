@@ -36,6 +36,7 @@ final class SqliteDatabase implements Database {
     private final Watchdog watchdog;
     private final WriterThread writer;
     private final ReaderPool readers;
+    private final DamageSigns damageSigns = new DamageSigns();
     private final RunningCopies copies = new RunningCopies(this::checkpoint);
 
     /** Null if COMMIT itself waits for the disk. */
@@ -58,9 +59,9 @@ final class SqliteDatabase implements Database {
         Lock commits = new ReentrantLock();
         this.readers = new ReaderPool(file, files, watchdog, commits);
         Checkpointer checkpoints =
-                new Checkpointer(connection, wal(file), readers, files, copies, () -> whenDurable(() -> {}));
-        this.writer =
-                new WriterThread(connection, setup, watchdog, checkpoints, files, commits, new DiskState(file), limits);
+                new Checkpointer(connection, setup, wal(file), readers, files, copies, () -> whenDurable(() -> {}));
+        this.writer = new WriterThread(
+                connection, setup, watchdog, checkpoints, files, commits, new DiskState(file), limits, damageSigns);
         this.flusher = wal == null ? null : new WalFlusher(wal, writer::end);
         files.start(new FileGuard.Listener() {
             @Override
@@ -137,7 +138,7 @@ final class SqliteDatabase implements Database {
      * Returns the path of the file without symbolic links: SQLite places the WAL there, and a second node on the same
      * file is detected by it. Creates the directories.
      */
-    private static Path resolve(Path file) {
+    static Path resolve(Path file) {
         Path directory = Objects.requireNonNullElse(file.getParent(), file);
         try {
             if (!Files.isDirectory(directory)) { // createDirectories() of Java 17 rejects a link to a directory
@@ -209,12 +210,21 @@ final class SqliteDatabase implements Database {
 
     @Override
     public <T> T read(ReadTask<T> task, Duration timeout) {
-        return readers.read(task, DatabaseOptions.requireTimeout(timeout));
+        return read(task, DatabaseOptions.requireTimeout(timeout), null);
     }
 
     @Override
     public <T> T readBetweenCommits(Runnable between, ReadTask<T> task) {
-        return readers.read(task, options.readTimeout(), between);
+        return read(task, options.readTimeout(), between);
+    }
+
+    private <T> T read(ReadTask<T> task, Duration timeout, @Nullable Runnable between) {
+        try {
+            return readers.read(task, timeout, between);
+        } catch (RuntimeException e) {
+            damageSigns.report(e);
+            throw e;
+        }
     }
 
     @Override
@@ -230,6 +240,9 @@ final class SqliteDatabase implements Database {
     public void copy(Path target, CopyProgress progress) throws SQLException {
         try (Connection connection = files.open(() -> DatabaseBackup.openForCopy(file))) {
             copies.run(connection, observed -> DatabaseBackup.copy(connection, target, observed, bytes()), progress);
+        } catch (SQLException | RuntimeException e) {
+            damageSigns.report(e);
+            throw e;
         }
     }
 
@@ -253,7 +266,22 @@ final class SqliteDatabase implements Database {
 
     @Override
     public Connection openReader(int cacheKib) {
-        return files.open(() -> ConnectionFactory.openReader(file, cacheKib));
+        try {
+            return files.open(() -> ConnectionFactory.openReader(file, cacheKib));
+        } catch (RuntimeException e) {
+            damageSigns.report(e);
+            throw e;
+        }
+    }
+
+    @Override
+    public DamageSigns damageSigns() {
+        return damageSigns;
+    }
+
+    @Override
+    public void endWrites(String damage) {
+        writer.end(SqlErrors.damage(damage));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static dev.corrosion.sql.SqlNames.literal;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
@@ -71,7 +72,7 @@ final class Utf16Conversion {
             }
             FileMode.of(file).grant(converted);
             Files.createLink(original, file); // keeps a complete database under the old name at any time
-            Files.move(converted, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Directories.move(converted, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             log.warn(
                     "Converted the text of the database {} from UTF-16 to UTF-8; the old file is kept as {}",
                     file,

@@ -26,6 +26,7 @@ final class WriterThread implements AutoCloseable {
     private final WriteQueue queue = new WriteQueue();
     private final GroupCommit commits;
     private final DiskState disk;
+    private final DamageSigns damageSigns;
     private final ThreadActivity activity = new ThreadActivity();
     private final Thread thread;
 
@@ -48,7 +49,9 @@ final class WriterThread implements AutoCloseable {
             FileGuard files,
             Lock commitLock,
             DiskState disk,
-            GroupCommit.Limits limits) {
+            GroupCommit.Limits limits,
+            DamageSigns damageSigns) {
+        this.damageSigns = damageSigns;
         this.connection = connection;
         this.setup = setup;
         this.watchdog = watchdog;
@@ -136,6 +139,7 @@ final class WriterThread implements AutoCloseable {
         left.forEach(write -> write.fail(ended(cause)));
         log.error(
                 "The writer thread of the database failed; nothing can be written until the node is restarted", cause);
+        damageSigns.report(cause);
     }
 
     private static DatabaseClosedException ended(Throwable cause) {

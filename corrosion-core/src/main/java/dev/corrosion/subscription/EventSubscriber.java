@@ -32,6 +32,9 @@ final class EventSubscriber implements Subscriber {
 
     private final FluxSink<SubscriptionEvent> sink;
     private final SubscriptionOptions options;
+    /** Runs when the node has closed and all events are delivered; null if the subscriber does not wait for them. */
+    private final @Nullable Runnable handOver;
+
     private final AtomicInteger work = new AtomicInteger();
 
     /** Position in the log; null until the subscriber has joined. Guarded by this, like all fields below. */
@@ -53,7 +56,8 @@ final class EventSubscriber implements Subscriber {
     private static final int ROWS = 1;
     private static final int CHANGES = 2;
 
-    EventSubscriber(FluxSink<SubscriptionEvent> sink, SubscriptionOptions options) {
+    EventSubscriber(FluxSink<SubscriptionEvent> sink, SubscriptionOptions options, @Nullable Runnable handOver) {
+        this.handOver = handOver;
         this.sink = sink;
         this.options = options;
     }
@@ -136,6 +140,11 @@ final class EventSubscriber implements Subscriber {
     }
 
     @Override
+    public boolean goesOn() {
+        return handOver != null;
+    }
+
+    @Override
     public boolean isLive() {
         return false;
     }
@@ -169,10 +178,11 @@ final class EventSubscriber implements Subscriber {
             boolean ended;
             synchronized (this) {
                 failed = failure;
-                if (failed == null && sink.requestedFromDownstream() > 0) {
+                boolean wanted = sink.requestedFromDownstream() > 0;
+                if (failed == null && wanted) {
                     event = next();
                 }
-                ended = complete;
+                ended = complete && (wanted || handOver == null);
             }
             if (failed != null) {
                 sink.error(failed);
@@ -181,6 +191,9 @@ final class EventSubscriber implements Subscriber {
                 sink.next(event);
             } else {
                 if (ended) {
+                    if (handOver != null) {
+                        handOver.run();
+                    }
                     sink.complete();
                 }
                 return;

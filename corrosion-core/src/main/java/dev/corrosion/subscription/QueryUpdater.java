@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,9 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +51,7 @@ final class QueryUpdater {
     private final QueryRouter router;
     private final ChangeFeed feed;
     private final Supplier<Map<ActorId, Long>> applied;
+    private final Consumer<ReadSet> requireObserved;
     private final SerialExecutor lane;
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
@@ -96,8 +100,17 @@ final class QueryUpdater {
         }
     }
 
-    /** @param applied returns for each actor the version up to which everything is applied */
-    QueryUpdater(Engine engine, ChangeFeed feed, TableUpdates updates, Supplier<Map<ActorId, Long>> applied) {
+    /**
+     * @param applied returns for each actor the version up to which everything is applied
+     * @param requireObserved throws if changes of one of the tables are not reported
+     */
+    QueryUpdater(
+            Engine engine,
+            ChangeFeed feed,
+            TableUpdates updates,
+            Supplier<Map<ActorId, Long>> applied,
+            Consumer<ReadSet> requireObserved) {
+        this.requireObserved = requireObserved;
         this.engine = engine;
         this.router = new QueryRouter(engine.queries());
         this.feed = feed;
@@ -135,6 +148,7 @@ final class QueryUpdater {
             starting.put(query, new Starting());
             readers.add(query.readSet());
             query.open(() -> engine.runSlow(() -> start(query)), reason -> failed(query, reason));
+            followSchema(query, step);
         });
     }
 
@@ -196,8 +210,22 @@ final class QueryUpdater {
         }
     }
 
-    private static ReadSet readSet(SharedQuery query) {
-        return query.evaluation().analysis().readSet();
+    /** Passes a query the changes of the tables that it reads now, or ends it if it does not fit the schema. */
+    private void followSchema(SharedQuery query, Step step) {
+        ReadSet before = query.readSet();
+        try {
+            query.followSchema(engine.queries(), step.snapshot());
+            ReadSet now = query.readSet();
+            if (!now.equals(before)) {
+                readers.add(now);
+                readers.remove(before);
+                requireObserved.accept(now);
+                // Commits since this snapshot may have found nobody who reads these tables.
+                feed.committed(Commit.whole(now.tables(), null));
+            }
+        } catch (SQLException | RuntimeException e) {
+            fail(query, e);
+        }
     }
 
     /** Runs the query for the first time. On a slow thread. */
@@ -251,8 +279,12 @@ final class QueryUpdater {
     private void fail(SharedQuery query, Throwable reason) {
         log.debug("A subscription failed: {}", query.statement().sql(), reason);
         Starting begun = starting.get(query);
+        RepeatedExecution slow = rerun.get(query);
         forget(query);
         query.fail(reason);
+        if (slow != null) {
+            slow.failed();
+        }
         if (begun != null) {
             begun.subscribers.forEach(subscriber -> subscriber.failed(reason));
         }
@@ -372,6 +404,12 @@ final class QueryUpdater {
     private void follow(Step step) throws SQLException {
         ChangeFeed.Batch batch = Objects.requireNonNull(step.batch);
         ChangedRows changed = batch.changed(readers);
+        if (changed.tables().contains(ReadSet.SCHEMA)) {
+            Stream.of(followed.values(), rerun.keySet(), starting.keySet())
+                    .flatMap(Collection::stream)
+                    .toList()
+                    .forEach(query -> followSchema(query, step));
+        }
         if (!changed.isEmpty()) {
             for (RoutedChanges routed : router.route(step.snapshot(), changed)) {
                 SharedQuery query = followed.get(routed.evaluation());
@@ -381,7 +419,7 @@ final class QueryUpdater {
                 }
             }
             starting.forEach((query, begun) -> {
-                if (changed.touches(readSet(query))) {
+                if (changed.touches(query.readSet())) {
                     begun.remember(changed);
                 }
             });
@@ -396,7 +434,7 @@ final class QueryUpdater {
     private void tellOthers(Step step, ChangeFeed.Batch batch, ChangedRows changed) {
         step.concerned |= updates.tell(batch);
         rerun.forEach((query, slow) -> {
-            if (changed.touches(readSet(query))) {
+            if (changed.touches(query.readSet())) {
                 step.concerned = true;
                 slow.touched(changed);
             }

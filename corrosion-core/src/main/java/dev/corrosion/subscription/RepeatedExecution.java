@@ -84,6 +84,11 @@ final class RepeatedExecution {
         }
     }
 
+    /** Passes the failure of the query, which was stopped, to the subscribers that wait. */
+    void failed() {
+        lane.execute(this::admit);
+    }
+
     /** Adds the waiting subscribers, unless they must wait for a pending execution. */
     private void admit() {
         if (isUpToDate()) {

@@ -4,13 +4,17 @@ import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent.RowChange;
+import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionLostException;
+import dev.corrosion.internal.ResultHandover;
 import dev.corrosion.query.Cause;
 import dev.corrosion.query.ChangedRows;
 import dev.corrosion.query.Evaluation;
+import dev.corrosion.query.QueryEngine;
 import dev.corrosion.query.ResultChange;
 import dev.corrosion.query.ResultRow;
 import dev.corrosion.query.WrittenRow;
+import dev.corrosion.query.plan.QueryAnalysis;
 import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.store.Database;
 import dev.corrosion.subscription.Subscriber.State;
@@ -36,7 +40,7 @@ final class SharedQuery {
     private final QueryIdentity identity;
     private final Statement statement;
     private final Evaluation evaluation;
-    private final ReadSet readSet;
+
     private final Delivery delivery;
     private final KeptChanges kept;
     private final SubscriptionMeter meter;
@@ -45,8 +49,12 @@ final class SharedQuery {
     /** For a durable query, replaced by the stored state when it is {@link #start started}. */
     private volatile State state;
 
+    /** Analysis by which changes are passed to this query. That of the evaluation follows when it runs. */
+    private volatile QueryAnalysis routedBy;
+
     private @Nullable Stored stored;
     private long lastChangeId;
+    private @Nullable List<RowSnapshot> lastResult;
 
     /** For the status. Written on the query's executor. */
     private volatile Cost cost = new Cost(0, 0, 0);
@@ -85,7 +93,7 @@ final class SharedQuery {
         this.identity = identity;
         this.statement = statement;
         this.evaluation = evaluation;
-        this.readSet = evaluation.analysis().readSet();
+        this.routedBy = evaluation.analysis();
         this.delivery = delivery;
         this.kept = kept;
         this.meter = meter;
@@ -109,9 +117,14 @@ final class SharedQuery {
         return statement;
     }
 
-    /** Returns the tables that the query reads; the schema of a running node does not change. */
+    /** Returns the tables whose changes are passed to this query. */
     ReadSet readSet() {
-        return readSet;
+        return routedBy.readSet();
+    }
+
+    /** Finds out what the query reads under the schema of this snapshot. On the thread that passes the changes. */
+    void followSchema(QueryEngine engine, Connection snapshot) throws SQLException {
+        routedBy = engine.current(snapshot, statement, routedBy);
     }
 
     Evaluation evaluation() {
@@ -332,6 +345,19 @@ final class SharedQuery {
         delivery.end();
     }
 
+    /** Passes on the result, if the log leads up to it. No thread may work on this query any more. */
+    synchronized void handOver(ResultHandover handover) {
+        if (failure != null || subscribers.isEmpty() || state.log().lastId() != lastChangeId) {
+            return;
+        }
+        if (lastResult == null) {
+            lastResult = evaluation.rows().stream()
+                    .map(row -> new RowSnapshot(row.id(), row.row()))
+                    .toList();
+        }
+        handover.endsWith(lastResult);
+    }
+
     /** Ends the query with an error for all subscribers. On the query's executor. */
     void fail(Throwable reason) {
         List<Subscriber> all;
@@ -348,7 +374,7 @@ final class SharedQuery {
         Cost known = cost;
         return new NodeStatus.Subscription(
                 statement.sql(),
-                List.copyOf(readSet.tables()),
+                List.copyOf(readSet().tables()),
                 known.rows(),
                 state.log().lastId(),
                 evaluation.tier(),

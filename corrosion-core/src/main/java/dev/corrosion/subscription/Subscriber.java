@@ -31,6 +31,11 @@ sealed interface Subscriber permits EventSubscriber, LiveSubscriber {
     /** The node is closing. */
     void completed();
 
+    /** Returns whether the subscriber goes on with another node, and so needs all changes of this one before it completes. */
+    default boolean goesOn() {
+        return false;
+    }
+
     /** Returns whether the subscriber is notified at once, and only about the latest result. */
     boolean isLive();
 

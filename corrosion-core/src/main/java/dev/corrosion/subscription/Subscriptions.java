@@ -13,10 +13,12 @@ import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.TableUpdate;
+import dev.corrosion.internal.ResultHandover;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.query.Evaluation;
 import dev.corrosion.query.QueryEngine;
+import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.Statements;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -89,6 +92,10 @@ public final class Subscriptions implements AutoCloseable {
     private final Sinks.Empty<Void> closing = Sinks.empty();
 
     private volatile boolean closed;
+
+    /** Whether all threads have ended after the close, so that no result changes any more. */
+    private volatile boolean finished;
+
     private volatile long refusals;
 
     /**
@@ -145,7 +152,7 @@ public final class Subscriptions implements AutoCloseable {
                 setting.pause(),
                 setting.meter());
         this.feed = new ChangeFeed(setting.clock());
-        this.following = new QueryUpdater(engine, feed, updates, setting.applied());
+        this.following = new QueryUpdater(engine, feed, updates, setting.applied(), this::requireObserved);
         this.observed = setting.observed();
         this.ids = setting.ids();
         this.executors = List.of(setting.quick(), setting.slow());
@@ -160,7 +167,17 @@ public final class Subscriptions implements AutoCloseable {
      */
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
         Flux<SubscriptionEvent> events = open(statement, options, (query, sink) -> {
-            EventSubscriber subscriber = new EventSubscriber(sink, options);
+            Optional<ResultHandover> handover = sink.contextView().getOrEmpty(ResultHandover.class);
+            EventSubscriber subscriber = new EventSubscriber(
+                    sink,
+                    options,
+                    handover.isEmpty()
+                            ? null
+                            : () -> {
+                                if (finished) {
+                                    query.handOver(handover.get());
+                                }
+                            });
             sink.onRequest(n -> subscriber.wake());
             return subscriber;
         });
@@ -205,7 +222,14 @@ public final class Subscriptions implements AutoCloseable {
         }
         return Flux.<TableUpdate>create(
                         sink -> {
-                            Consumer<TableUpdate> listener = sink::next;
+                            Consumer<TableUpdate> listener = update -> {
+                                if (update.type() != TableUpdate.Type.ANY || observed.test(name)) {
+                                    sink.next(update);
+                                } else {
+                                    sink.error(
+                                            new CorrosionException("the replicated table " + table + " was dropped"));
+                                }
+                            };
                             updates.add(name, listener);
                             sink.onDispose(() -> updates.remove(name, listener));
                         },
@@ -247,6 +271,21 @@ public final class Subscriptions implements AutoCloseable {
         committed(Commit.whole(tables, null));
     }
 
+    /**
+     * Records a change of the schema, with which any row of these tables may have changed. Every query is checked, since a
+     * view may now read other tables. On the writer thread, after the commit.
+     */
+    public void schemaChanged(Set<String> tables) {
+        if (queries.isEmpty() && updates.tables().isEmpty()) {
+            return;
+        }
+        Set<String> changed = new TreeSet<>(tables);
+        changed.add(ReadSet.SCHEMA);
+        updates.tables().stream().filter(observed.negate()).forEach(changed::add);
+        feed.committed(Commit.whole(changed, null));
+        following.changed();
+    }
+
     public List<NodeStatus.Subscription> status() {
         return queries.values().stream()
                 .map(SharedQuery::status)
@@ -272,10 +311,12 @@ public final class Subscriptions implements AutoCloseable {
     public void close() {
         closed = true;
         closing.tryEmitEmpty();
-        List.copyOf(all).forEach(Subscriber::completed);
+        List.copyOf(all).stream().filter(subscriber -> !subscriber.goesOn()).forEach(Subscriber::completed);
         executors.forEach(ExecutorService::shutdown);
         executors.forEach(executor -> Threads.awaitOrInterrupt(executor, 5));
         journals.close();
+        finished = executors.stream().allMatch(ExecutorService::isTerminated);
+        List.copyOf(all).stream().filter(Subscriber::goesOn).forEach(Subscriber::completed);
     }
 
     private interface Making<E> {
@@ -333,14 +374,18 @@ public final class Subscriptions implements AutoCloseable {
     private Evaluation evaluation(Statement statement) {
         Evaluation evaluation =
                 engine.database().read(connection -> engine.queries().evaluation(connection, statement));
-        for (String table : evaluation.analysis().readSet().tables()) {
+        requireObserved(evaluation.analysis().readSet());
+        return evaluation;
+    }
+
+    private void requireObserved(ReadSet read) {
+        for (String table : read.tables()) {
             if (!observed.test(table)) {
                 throw new CorrosionException(
                         "the query reads " + table
                                 + ", which is not a replicated table, so its changes cannot be observed: declare it in the schema");
             }
         }
-        return evaluation;
     }
 
     private SharedQuery make(QueryIdentity identity, Statement statement, Evaluation evaluation) {

@@ -24,6 +24,6 @@ final class TableReadCounts {
 
     /** @param table name in lower case */
     boolean read(String table) {
-        return everything.get() > 0 || tables.containsKey(table);
+        return everything.get() > 0 || tables.containsKey(table) || table.equals(ReadSet.SCHEMA);
     }
 }

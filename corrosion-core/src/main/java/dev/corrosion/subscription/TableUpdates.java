@@ -34,6 +34,10 @@ final class TableUpdates {
         });
     }
 
+    Set<String> tables() {
+        return listeners.keySet();
+    }
+
     boolean wants(String table) {
         return listeners.containsKey(table);
     }

@@ -39,7 +39,9 @@ public final class InitialSync {
         /** It has not been in a cluster, and expects none: it has no seed nodes, or has given up on them before. */
         ALONE,
         /** It is new, or its first copy was interrupted. */
-        JOINING
+        JOINING,
+        /** It takes the place of a damaged one, so it knows that it lacks data. It neither gives up nor begins a cluster. */
+        HEALING
     }
 
     /**
@@ -79,7 +81,7 @@ public final class InitialSync {
         this.start = start;
         this.timeout = timeout;
         this.since = now;
-        this.waiting = start == Start.JOINING || timeout != null;
+        this.waiting = start == Start.JOINING || start == Start.HEALING || timeout != null;
         this.available = !waiting;
     }
 
@@ -123,14 +125,14 @@ public final class InitialSync {
                 && facts.refused()
                 && sources == 0
                 && (waiting || refused || now - since < SOURCE_TIMEOUT.toNanos());
-        boolean expired = !copying && !refused && isExpired(hasCluster, now - since);
+        boolean expired = !copying && !refused && start != Start.HEALING && isExpired(hasCluster, now - since);
         if (sources > 0) {
             synced = !copying
                     && (sources == SOURCES
                             || comparedAll
                             || start == Start.MEMBER
                             || now - since >= SEARCH_TIMEOUT.toNanos());
-        } else if (comparedAll && !goals.isEmpty()) {
+        } else if (comparedAll && !goals.isEmpty() && start != Start.HEALING) {
             synced = !copying && (start != Start.JOINING || expired || (!hasCluster && facts.hasAllSeeds()));
         }
         waiting &= !synced && !expired;
@@ -164,7 +166,7 @@ public final class InitialSync {
         if (synced || start == Start.MEMBER) {
             return SyncPhase.COMPLETE;
         }
-        if (metSource) {
+        if (metSource || start == Start.HEALING) {
             return SyncPhase.COPYING;
         }
         return start == Start.ALONE || !waiting ? SyncPhase.COMPLETE : SyncPhase.SEARCHING;

@@ -77,8 +77,17 @@ public final class SyncStateMachine {
     private final InitialSync initial;
     private final Quorum quorum = new Quorum();
 
+    /** Why the files of the running node cannot be used any more. */
+    private Optional<String> damage = Optional.empty();
+
+    /** Why the node has not yet healed from earlier damage. */
+    private Optional<String> healing = Optional.empty();
+
     /** From any phase, the node goes to the first one whose condition holds. */
     private final List<Transition> transitions = List.of(
+            new Transition(Phase.JOINING, () -> isJoining() && repair().isPresent(), () -> repair().orElse("")),
+            new Transition(Phase.PREPARING, () -> healing.isPresent(), () -> repair().orElse("")),
+            new Transition(Phase.UNWRITABLE, () -> damage.isPresent(), () -> damage.orElse("")),
             new Transition(Phase.JOINING, this::isJoining, () -> "this node is not synced yet: " + joiningActivity()),
             new Transition(Phase.PREPARING, () -> preparing().isPresent(), () -> preparing()
                     .orElse("")),
@@ -136,6 +145,16 @@ public final class SyncStateMachine {
     /** Records a message of a member, and returns whether that may change the state. */
     public boolean heard(ActorId member) {
         return quorum.heard(member);
+    }
+
+    /** Records that the files are damaged, which lasts until the node is opened again. */
+    public void damaged(String reason) {
+        damage = Optional.of(reason);
+    }
+
+    /** Records why the node has not yet healed from earlier damage; empty once it has. */
+    public void healing(Optional<String> reason) {
+        healing = reason;
     }
 
     /** Takes the votes of absent members. */
@@ -201,7 +220,11 @@ public final class SyncStateMachine {
                 isSynced(),
                 initial.isCopying(),
                 taken.reason().get(),
-                initial.isRefused() && taken.to() != Phase.STANDALONE);
+                repair().isPresent() || (initial.isRefused() && taken.to() != Phase.STANDALONE));
+    }
+
+    private Optional<String> repair() {
+        return damage.or(() -> healing);
     }
 
     private boolean isJoining() {
@@ -225,7 +248,7 @@ public final class SyncStateMachine {
     }
 
     private boolean canWrite() {
-        return unwritable().isEmpty();
+        return unwritable().isEmpty() && damage.isEmpty();
     }
 
     private boolean canCatchUp() {

@@ -23,6 +23,9 @@ public interface Transport extends AutoCloseable {
     /** Maximum payload of a datagram in bytes, so that it fits into a QUIC packet of 1200 bytes. */
     int MAX_DATAGRAM_BYTES = 1100;
 
+    /** What an operator must know if small packets pass but those of nodes do not. */
+    String PACKET_SIZE = "QUIC sends UDP packets of 1200 bytes, which needs an MTU of at least 1228, or 1280 with IPv6";
+
     /** Maximum size of a frame in bytes. Links on which a larger one is announced are closed. */
     int MAX_FRAME_BYTES = 16 << 20;
 

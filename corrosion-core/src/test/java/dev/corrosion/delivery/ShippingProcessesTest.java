@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.Member;
 import dev.corrosion.Statement;
 import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.build.Tier;
@@ -40,8 +41,17 @@ class ShippingProcessesTest {
         for (int i = 0; i < PROCESSES; i++) {
             processes.add(start(i));
         }
-        await().until(() ->
-                shop.query(Statement.of("SELECT node FROM corrosion_listeners")).size() == PROCESSES);
+        awaitListenersOfAllProcesses();
+    }
+
+    private void awaitListenersOfAllProcesses() {
+        await().until(() -> shop.status().members().stream()
+                                .filter(member -> member.state() == Member.State.ALIVE)
+                                .count()
+                        == PROCESSES
+                && shop.query(Statement.of("SELECT node FROM corrosion_listeners WHERE NOT leaving"))
+                                .size()
+                        == PROCESSES);
     }
 
     private ShippingProcess start(int number) throws IOException {
@@ -110,6 +120,7 @@ class ShippingProcessesTest {
             processes.get(i).stop();
             processes.set(i, start(i));
             write(orders, time);
+            awaitListenersOfAllProcesses(); // a rolling restart waits for each process, however slowly it starts
         }
         awaitAll();
 

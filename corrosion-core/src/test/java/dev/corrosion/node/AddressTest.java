@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes find each other at their advertised addresses, and warn about wrong ones. */
@@ -23,7 +23,7 @@ class AddressTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @Needs(Capability.LOOPBACK_NETWORK)
     void findsNodeOnAllAddressesByHostName() {
         try (TestCluster cluster = new TestCluster(directory)) {
             Corrosion all = cluster.start(

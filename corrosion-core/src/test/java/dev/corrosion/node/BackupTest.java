@@ -8,6 +8,8 @@ import dev.corrosion.Backup;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeActivity.Part;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.node.snapshot.BackupWriter;
 import dev.corrosion.store.CopyProgress;
 import dev.corrosion.store.Database;
@@ -23,8 +25,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class BackupTest {
@@ -130,7 +130,7 @@ class BackupTest {
     }
 
     @Test
-    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "open files cannot be moved there")
+    @Needs(Capability.INODES)
     void reportsProblemWhenDatabaseFileIsMoved() throws IOException {
         Files.move(cluster.database("a"), directory.resolve("moved"));
         await().untilAsserted(

@@ -185,7 +185,8 @@ class ConnectivityTest {
                         "10.0.0.2:9000",
                         "unknown.invalid",
                         "corrosion.cluster.bootstrap",
-                        "firewalls allow UDP packets to and from these ports")
+                        "firewalls allow UDP packets to and from these ports",
+                        "MTU of at least 1228")
                 .doesNotContain("10.0.0.1:");
         run(node, 300);
         assertThat(log.containing("this node is alone")).isEqualTo(1);

@@ -14,6 +14,8 @@ final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseabl
     private final Logger logger = (Logger) LoggerFactory.getLogger("dev.corrosion");
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
+    private final List<String> errors = new CopyOnWriteArrayList<>();
+
     LogLines() {
         start();
         logger.addAppender(this);
@@ -24,10 +26,17 @@ final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseabl
         if (event.getLevel().isGreaterOrEqual(Level.INFO)) {
             lines.add(event.getFormattedMessage());
         }
+        if (event.getLevel().equals(Level.ERROR)) {
+            errors.add(event.getFormattedMessage());
+        }
     }
 
     List<String> all() {
         return List.copyOf(lines);
+    }
+
+    List<String> errors() {
+        return List.copyOf(errors);
     }
 
     long containing(String text) {

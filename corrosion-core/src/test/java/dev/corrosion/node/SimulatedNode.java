@@ -7,6 +7,7 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeMetric;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
+import dev.corrosion.SchemaPlan;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
@@ -112,6 +113,13 @@ public final class SimulatedNode {
         return node.submit(statements);
     }
 
+    /** Reloads the schema, and allows destructive steps. */
+    public CompletableFuture<SchemaPlan> migrate(String schema) {
+        SchemaReload reload = node.reload();
+        return reload.submit(List.of(new CorrosionOptions.SchemaSource("reloaded", schema)), true)
+                .thenApply(reload::finish);
+    }
+
     public List<Row> query(String sql) {
         return query(Statement.of(sql));
     }
@@ -185,7 +193,7 @@ public final class SimulatedNode {
 
         @Override
         public EventLoop newLoop(Transport transport) {
-            return new Loop(machine, machine.newThread());
+            return new Loop(machine, machine.newThread(), incidents);
         }
 
         @Override
@@ -253,10 +261,12 @@ public final class SimulatedNode {
 
         private final Machine machine;
         private final Executor thread;
+        private final Incidents incidents;
         private final ThreadActivity occupation = new ThreadActivity();
         private boolean closed;
 
-        Loop(Machine machine, Executor thread) {
+        Loop(Machine machine, Executor thread, Incidents incidents) {
+            this.incidents = incidents;
             this.machine = machine;
             this.thread = thread;
         }
@@ -273,8 +283,18 @@ public final class SimulatedNode {
                     occupation.begin();
                     task.run();
                     occupation.end();
+                    requireNoUnplannedFailure();
                 }
             });
+        }
+
+        /** The node would go on by another way, so no other check would notice. */
+        private void requireNoUnplannedFailure() {
+            for (String incident : incidents.warnings()) {
+                if (incident.contains("failed to install a snapshot")) {
+                    throw new IllegalStateException(incident);
+                }
+            }
         }
 
         @Override

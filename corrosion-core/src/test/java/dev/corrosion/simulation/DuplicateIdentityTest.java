@@ -212,6 +212,9 @@ class DuplicateIdentityTest {
     }
 
     private void assertResolved() {
+        world.links.heal();
+        // Copies with equal ledgers are found by the periodic exchange of views, whose peer is chosen at random.
+        world.runUntil(() -> !copy.process().node().actorId().equals(shared), Duration.ofMinutes(5));
         assertSettles();
         assertThat(copy.process().node().actorId()).isNotEqualTo(shared);
     }

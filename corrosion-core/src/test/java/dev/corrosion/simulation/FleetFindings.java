@@ -28,6 +28,7 @@ final class FleetFindings {
         EXPIRED,
         RENEWAL_KEPT,
         BACKUPS_KEPT,
+        LOSS_REPORTED,
         NO_DIVERGENCE,
         READY_WITH_ALL_ROWS,
         NOTHING_INVENTED

@@ -155,6 +155,96 @@ class LongAbsenceTest {
         cluster.assertEverywhere("SELECT k, v FROM other", "[new, 2]");
     }
 
+    /**
+     * No cell is left of the insert.
+     *
+     * @param early the columns that the inserting node updates before the other has the row
+     */
+    @ParameterizedTest
+    @CsvSource({"'', true", "'', false", "v, true", "v, false", "w, true", "w, false"})
+    void newRowSurvivesUpdatesByTwoAbsentNodes(String early, boolean inserterReturnsFirst) {
+        World world = cluster.world;
+        Machine inserter = cluster.b;
+        cluster.start(TWO, cluster.a, inserter, away, world.add(), world.add());
+        cluster.write(cluster.a, "INSERT INTO t (k) VALUES ('gone'), ('kept')");
+        world.cutOff(inserter);
+        world.cutOff(away);
+        cluster.write(cluster.a, "DELETE FROM t WHERE k = 'gone'");
+        cluster.write(inserter, "INSERT INTO t VALUES ('new', 0, 0)");
+        if (!early.isEmpty()) {
+            cluster.write(inserter, "UPDATE t SET " + early + " = 1");
+        }
+        world.links.heal();
+        separate(List.of(inserter, away));
+        assertThat(world.runUntil(
+                        () -> away.process().node().query("SELECT k FROM t").size() == 3, Scenario.CONVERGENCE))
+                .isTrue();
+        cluster.write(inserter, "UPDATE t SET v = 1");
+        cluster.write(away, "UPDATE t SET w = 1");
+        cluster.passRetention();
+
+        world.links.heal();
+        world.cutOff(inserterReturnsFirst ? away : inserter);
+        world.run(Duration.ofSeconds(40));
+        cluster.healAndAgree();
+
+        cluster.assertEverywhere("SELECT k, v, w FROM t", "[kept, 1, 1]", "[new, 1, 1]");
+    }
+
+    /** The second copy lacks the row that the first node has raised, and has a higher floor. */
+    @Test
+    void writeBetweenTwoSnapshotsIsSaved() {
+        World world = cluster.world;
+        Machine first = cluster.b;
+        cluster.start(ONE, cluster.a, first, away, world.add(), world.add());
+        cluster.write(cluster.a, "INSERT INTO t (k) VALUES ('gone')");
+        separate(List.of(first, away));
+        cluster.write(cluster.a, "DELETE FROM t");
+        cluster.write(first, "INSERT INTO t VALUES ('new', 0)");
+        cluster.passRetention();
+
+        cluster.write(cluster.a, "INSERT INTO t (k) VALUES ('brief')", "DELETE FROM t");
+        world.links.heal();
+        world.cutOff(away);
+        first.process().node().corrosion().operations().rejoin();
+        assertThat(world.runUntil(
+                        () -> first.process()
+                                .node()
+                                .query("SELECT 1 FROM t WHERE k = 'gone'")
+                                .isEmpty(),
+                        Scenario.CONVERGENCE))
+                .isTrue();
+        world.cutOff(first);
+        cluster.write(first, "UPDATE t SET v = 1");
+        cluster.passRetention();
+        world.links.heal();
+        world.cutOff(first);
+        assertThat(world.runUntil(
+                        () -> !cluster.a
+                                .process()
+                                .node()
+                                .query("SELECT 1 FROM t")
+                                .isEmpty(),
+                        Scenario.CONVERGENCE))
+                .isTrue();
+        cluster.healAndAgree();
+
+        cluster.assertEverywhere("SELECT k, v FROM t", "[new, 0]");
+        assertThat(first.process().node().status().counters()).containsEntry("corrosion.snapshots.rows.left.out", 1L);
+        assertThat(first.process().node().status().warnings()).anyMatch(warning -> warning.contains("--table t"));
+    }
+
+    private void separate(List<Machine> part) {
+        for (Machine inside : part) {
+            cluster.world.machines.stream()
+                    .filter(other -> !part.contains(other))
+                    .forEach(outside -> {
+                        cluster.world.links.change(inside.address, outside.address, Link::broken);
+                        cluster.world.links.change(outside.address, inside.address, Link::broken);
+                    });
+        }
+    }
+
     /** Broadcasts carry a version as it was written: through the relays of a large cluster, or late from a slow disk. */
     @ParameterizedTest
     @CsvSource({"20, 2", "3, 3000"})

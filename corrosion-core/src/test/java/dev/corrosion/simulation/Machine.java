@@ -247,6 +247,23 @@ final class Machine {
         }
     }
 
+    /** Sets the disk back as the snapshot of a volume does: the files keep their inodes. The node must not be running. */
+    void rollBack(List<Backup> copies) {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (copies.stream().noneMatch(copy -> copy.file().equals(file))) {
+                    Files.delete(file);
+                }
+            }
+            for (Backup copy : copies) {
+                Files.createDirectories(copy.file().getParent());
+                Files.write(copy.file(), copy.content());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     @SuppressWarnings("ArrayRecordComponent") // written back, never compared
     record Backup(Path file, byte[] content) {}
 

@@ -40,6 +40,8 @@ final class OperatorOracle implements Invariant {
     static final long DELETED = Long.MAX_VALUE;
 
     private static final String[] TABLES = {"orders", "outbox", "leases"};
+    private static final long SNAPSHOT_WINDOW = Duration.ofSeconds(5).toNanos();
+    private static final Pattern LOSS = Pattern.compile("was damaged|has lost the versions|was found in place of");
     private static final Pattern LEFT_OUT_FILE = Pattern.compile("corrosion\\.db-left-out-\\w+\\.db");
 
     /** Documented rules by which a write may be lost, or an expired row stays. */
@@ -53,7 +55,13 @@ final class OperatorOracle implements Invariant {
         /** A snapshot has left out a row; the node has saved it in a file, and names the file in a warning. */
         LEFT_OUT_AND_SAVED,
         /** Half of the members were lost at once, and a lease stayed until the operator had followed the warning. */
-        NO_MAJORITY
+        NO_MAJORITY,
+        /** Only damaged volumes had the write, and a node has warned of the loss. */
+        DAMAGED_AND_WARNED,
+        /** Only a volume had the write that was set back as a whole, which nothing can tell. */
+        VOLUME_SET_BACK,
+        /** Two nodes took snapshots just after one of them had deleted a row, and the other has raised it. */
+        DELETED_BETWEEN_SNAPSHOTS
     }
 
     record RowKey(String table, long id) implements Comparable<RowKey> {
@@ -101,6 +109,20 @@ final class OperatorOracle implements Invariant {
     private final Map<RowKey, Long> saved = new HashMap<>();
 
     private final Set<Path> savedFiles = new HashSet<>();
+
+    /** Writes that only damaged volumes owed. A ledger that was set back may list their numbers, so only their values count. */
+    private final Set<Write> damaged = new LinkedHashSet<>();
+
+    private final List<Write> lastDamaged = new ArrayList<>();
+
+    /** Warnings of damage or loss, and how many were known before the last damage. */
+    private final Set<String> lossWarnings = new HashSet<>();
+
+    private int earlierLossWarnings;
+
+    /** When each snapshot of each run was noticed. */
+    private final Map<NodeRun, List<Long>> snapshots = new HashMap<>();
+
     private final Map<Excuse, Set<RowKey>> excuses = new EnumMap<>(Excuse.class);
 
     OperatorOracle(World world, FleetFindings findings, Contacts contacts) {
@@ -159,13 +181,22 @@ final class OperatorOracle implements Invariant {
                 .map(match -> status.database().resolveSibling(match.group()))
                 .filter(savedFiles::add)
                 .forEach(this::readSaved);
+        status.warnings().stream()
+                .filter(LOSS.asPredicate())
+                .map(warning -> process.machine() + warning)
+                .forEach(lossWarnings::add);
+        List<Long> installed = snapshots.computeIfAbsent(process, none -> new ArrayList<>());
+        while (installed.size() < status.counters().getOrDefault("corrosion.snapshots.installed", 0L)) {
+            installed.add(world.time.now());
+        }
         if (status.counters().getOrDefault("corrosion.verify.rows.diverged", 0L) > 0) {
             findings.add(Check.NO_DIVERGENCE, process.machine() + ": " + status.warnings());
         }
         Map<ActorId, NodeStatus.Versions> versions = status.versions();
         Map<RowKey, Long> rows = rows(process);
         writes.stream()
-                .filter(write -> write.isIn(versions) || rows.getOrDefault(write.key(), -1L) == write.value())
+                .filter(write -> (write.isIn(versions) && !damaged.contains(write))
+                        || rows.getOrDefault(write.key(), -1L) == write.value())
                 .forEach(owedBy(process.machine())::add);
     }
 
@@ -189,6 +220,35 @@ final class OperatorOracle implements Invariant {
     void replaced(Machine machine, @Nullable Collection<Write> backup) {
         owed.put(machine, new LinkedHashSet<>(Objects.requireNonNullElse(backup, List.of())));
         contacts.volumeChanged(machine, named, backup != null);
+    }
+
+    /** Ends the debt of stopped volumes whose files are damaged. What any other volume owes stays. */
+    void damaged(List<Machine> machines) {
+        nodes().forEach(this::observe);
+        lastDamaged.clear();
+        lastDamaged.addAll(allOwed().toList());
+        machines.forEach(machine -> owedBy(machine).clear());
+        lastDamaged.removeAll(allOwed().toList());
+        damaged.addAll(lastDamaged);
+        earlierLossWarnings = lossWarnings.size();
+    }
+
+    /** Checks that a node has warned if the last damage has cost a write, when all nodes agree again. */
+    void checkLosses(NodeRun process, boolean leavesTrace) {
+        Map<RowKey, Long> rows = rows(process);
+        for (Write write : lastDamaged) {
+            Long value = rows.get(write.key());
+            if (value == null ? removed.contains(write.key()) || isSaved(write) : value >= write.value()) {
+                continue;
+            }
+            if (lossWarnings.size() > earlierLossWarnings) {
+                excuse(Excuse.DAMAGED_AND_WARNED, write.key());
+            } else if (!leavesTrace) {
+                excuse(Excuse.VOLUME_SET_BACK, write.key());
+            } else {
+                findings.add(Check.LOSS_REPORTED, "no node has warned of the loss of " + write);
+            }
+        }
     }
 
     void excuse(Excuse excuse, RowKey key) {
@@ -304,7 +364,9 @@ final class OperatorOracle implements Invariant {
         Map<RowKey, Long> rows = rows(process);
         allOwed().forEach(write -> {
             if (write.value() == DELETED) {
-                if (rows.containsKey(write.key())) {
+                if (rows.containsKey(write.key()) && isRaisedMeanwhile(process, write)) {
+                    excuse(Excuse.DELETED_BETWEEN_SNAPSHOTS, write.key());
+                } else if (rows.containsKey(write.key())) {
                     findings.add(Check.STAYS_DELETED, process.machine() + " has the row of " + write);
                 }
             } else if (rows.containsKey(write.key())
@@ -323,6 +385,22 @@ final class OperatorOracle implements Invariant {
                 findings.add(Check.NOTHING_INVENTED, process.machine() + " has " + key + " = " + value);
             }
         });
+    }
+
+    private boolean isRaisedMeanwhile(NodeRun process, Write deletion) {
+        Set<Machine> copied = new HashSet<>();
+        snapshots.forEach((run, times) -> {
+            if (times.stream().anyMatch(time -> time >= deletion.at() && time - deletion.at() <= SNAPSHOT_WINDOW)) {
+                copied.add(run.machine());
+            }
+        });
+        return copied.size() > 1
+                && copied.contains(deletion.machine())
+                && !process.node()
+                        .query("SELECT 1 FROM corrosion_changes WHERE \"table\" = '"
+                                + deletion.key().table() + "' AND pk = '["
+                                + deletion.key().id() + "]' AND ts LIKE '%/%'")
+                        .isEmpty();
     }
 
     private Stream<Write> allOwed() {

@@ -13,8 +13,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -41,6 +43,7 @@ final class OperatorScenario {
     private final OperatedCluster cluster;
     private final List<Machine> machines;
     private final List<String> story = new ArrayList<>();
+    private boolean damagesDisks;
 
     private OperatorScenario(long seed, Path directory, PlantedBug bug, @Nullable Consumer<String> trace) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
@@ -69,7 +72,17 @@ final class OperatorScenario {
     }
 
     static FleetScenario.Report run(long seed, Path directory, PlantedBug bug, @Nullable Consumer<String> trace) {
-        OperatorScenario scenario = new OperatorScenario(seed, directory, bug, trace);
+        return run(seed, new OperatorScenario(seed, directory, bug, trace));
+    }
+
+    /** Runs a scenario in which every other step damages disks. */
+    static FleetScenario.Report runWithDamage(long seed, Path directory, @Nullable Consumer<String> trace) {
+        OperatorScenario scenario = new OperatorScenario(seed, directory, PlantedBug.NONE, trace);
+        scenario.damagesDisks = true;
+        return run(seed, scenario);
+    }
+
+    private static FleetScenario.Report run(long seed, OperatorScenario scenario) {
         try {
             scenario.play();
             return new FleetScenario.Report(
@@ -92,7 +105,8 @@ final class OperatorScenario {
             if (kind == 2 && left == 2) {
                 move();
             }
-            switch (random.nextInt(12)) {
+            switch (damagesDisks && left % 2 == 1 ? -1 : random.nextInt(12)) {
+                case -1 -> damageDisks();
                 case 0, 1, 2 -> scaleToZeroAndBack();
                 case 3 -> replace();
                 case 4, 5 -> rollOut();
@@ -286,6 +300,44 @@ final class OperatorScenario {
         }
         write();
         cluster.unblock();
+    }
+
+    /** Files of some nodes come back changed. One node stays intact, since the others would wait for a backup. */
+    private void damageDisks() {
+        if (!loosen()) {
+            return;
+        }
+        List<Machine> victims = shuffled().subList(0, 1 + random.nextInt(machines.size() - 1));
+        cluster.pass(Duration.ofSeconds(3));
+        Map<Machine, List<Machine.Backup>> earlier = new HashMap<>();
+        victims.forEach(machine -> earlier.put(machine, machine.backUp()));
+        work();
+        if (random.nextBoolean()) {
+            tell("separate " + victims);
+            cluster.separate(victims);
+        }
+        write();
+        cluster.pass(Duration.ofMillis(50)); // a write that is not flushed yet may be lost without a trace
+        victims.forEach(machine -> cluster.stop(machine, random.nextBoolean()));
+        cluster.unblock();
+        DiskFaults faults = new DiskFaults(random);
+        boolean leavesTrace = true;
+        for (Machine machine : victims) {
+            Path database = cluster.oracle.named ? machine.file(OperatedCluster.DATABASE) : machine.file();
+            DiskFaults.Done done =
+                    faults.strike(machine, database, Objects.requireNonNull(earlier.get(machine)), victims.size() == 1);
+            tell(done.story() + " of " + machine);
+            leavesTrace &= done.leavesTrace();
+        }
+        cluster.oracle.damaged(victims);
+        work();
+        for (Machine machine : victims) {
+            start(machine);
+            write();
+        }
+        if (cluster.settle()) {
+            cluster.oracle.checkLosses(cluster.node(victims.get(0)), leavesTrace);
+        }
     }
 
     /** One clock is wrong while nodes restart. */

@@ -7,7 +7,9 @@ import dev.corrosion.build.Tier;
 import dev.corrosion.query.Seeds;
 import dev.corrosion.simulation.FleetFindings.Check;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -24,6 +26,8 @@ class OperatorTest {
 
     /** Seeds that have found a fault, also in earlier versions or when one was planted. */
     private static final long[] FAILED = {20, 29, 30, 53, 66, 100, 105, 181, 424};
+
+    private static final long[] FAILED_WITH_DAMAGE = {94, 107};
 
     private final Path directory;
 
@@ -46,8 +50,29 @@ class OperatorTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("fewSeeds")
     void losesNothing(long seed) {
-        FleetScenario.Report report = OperatorScenario.run(
-                seed, directory, PlantedBug.NONE, Boolean.getBoolean("simulation.trace") ? System.out::println : null);
+        assertNoFindings(seed, OperatorScenario.run(seed, directory, PlantedBug.NONE, trace()));
+    }
+
+    private static @Nullable Consumer<String> trace() {
+        return Boolean.getBoolean("simulation.trace") ? System.out::println : null;
+    }
+
+    static LongStream damageSeeds() {
+        return Seeds.few(
+                "simulation",
+                LongStream.concat(LongStream.rangeClosed(1, Tier.choose(2, 150)), LongStream.of(FAILED_WITH_DAMAGE))
+                        .distinct()
+                        .toArray());
+    }
+
+    @LongerAtNight
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("damageSeeds")
+    void survivesDamagedDisks(long seed) {
+        assertNoFindings(seed, OperatorScenario.runWithDamage(seed, directory, trace()));
+    }
+
+    private static void assertNoFindings(long seed, FleetScenario.Report report) {
         System.out.println("operator: " + report.summary());
         report.findings()
                 .forEach((check, what) ->

@@ -183,7 +183,7 @@ final class OracleClient extends OracleSubscriber<SubscriptionEvent> {
         if (failure instanceof SubscriptionLostException) {
             oracle.count("lost");
             boolean sameRun = before != null && before.process == states.machine.process();
-            boolean mayGoOn = kind.durable() ? !oracle.canInstallSnapshots() : sameRun && !failing;
+            boolean mayGoOn = kind.durable() ? !oracle.mayLoseJournal() : sameRun && !failing && !oracle.isChanging();
             require(before != null && !columnsReceived, "it was lost after it had resumed: " + failure);
             require(!mayGoOn || notKept || fromUnknownChange, "it was lost for no reason: " + failure);
         } else if (failure instanceof SubscriptionLagException) {
@@ -199,7 +199,7 @@ final class OracleClient extends OracleSubscriber<SubscriptionEvent> {
                     "too early: " + failure);
         } else {
             oracle.count("failed queries");
-            require(failing, "it failed, and the query did not: " + failure);
+            require(failing || oracle.isExpected(failure), "it failed, and the query did not: " + failure);
         }
         boolean resumes = !(failure instanceof SubscriptionLostException) && random.nextBoolean();
         if (before != null && !(resumes && before.isComplete())) {

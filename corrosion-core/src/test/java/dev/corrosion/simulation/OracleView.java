@@ -41,7 +41,10 @@ final class OracleView extends OracleSubscriber<List<Row>> {
 
     @Override
     void failed(Throwable failure) {
-        require(states.failedSince(position), "it failed, and the query did not: " + failure);
+        last = null;
+        require(
+                states.failedSince(position) || oracle.isExpected(failure),
+                "it failed, and the query did not: " + failure);
     }
 
     @Override

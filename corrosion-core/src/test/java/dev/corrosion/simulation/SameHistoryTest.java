@@ -46,6 +46,8 @@ class SameHistoryTest {
             selectMethod(WorkTest.class, "frequentWritesShareTransactionsOfTheReceiver"),
             selectMethod(WorkTest.class, "writeReachesADurableSubscriberInFewSteps"),
             selectClass(LoneNodeTest.class),
+            selectMethod(DamagedDiskTest.class, "countsTheRowsThatItCannotRead"),
+            selectMethod(RolledBackDiskTest.class, "crashAndAbsenceKeepTheIdentity"),
             selectMethod(DuplicateIdentityTest.class, "updatesAndDeletionsWithTheSameNumbersReachAllNodes"),
             selectIteration(selectMethod(RolloutTest.class, "replacedNodesAreAvailableWithAllRowsOnly", "long"), 0),
             selectMethod(RowExpiryTest.class, "oneNodeDeletesAndAnotherTakesOver"),

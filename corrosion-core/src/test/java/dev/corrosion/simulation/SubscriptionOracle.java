@@ -64,6 +64,10 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
     /** Whether all queries only copy columns of a table, so that most steps read nothing. */
     boolean copies;
 
+    /** Whether schemas change, in running nodes and at their start, and nodes take new actor IDs. */
+    private final boolean changing;
+
+    private final OracleReloads reloads;
     private final OracleSchema schema;
     private final OracleWrites writes;
     private final World world;
@@ -78,19 +82,26 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
     private int longWaits;
 
     SubscriptionOracle(long seed, Path directory, PlantedBug plantedBug) {
+        this(seed, directory, plantedBug, false);
+    }
+
+    SubscriptionOracle(long seed, Path directory, PlantedBug plantedBug, boolean changing) {
+        this.changing = changing;
         random = new Random(seed);
         queries = seed % SINGLE_QUERY_EVERY == SINGLE_QUERY_EVERY - 1 ? 1 : QUERIES;
         schema = OracleSchema.replicated(random);
         writes = new OracleWrites(random, schema);
-        installsSnapshots = random.nextInt(8) == 0;
+        installsSnapshots = random.nextInt(changing ? 2 : 8) == 0;
         smallLimits = random.nextInt(3) == 0;
         world = new World(seed, settings(), directory, plantedBug, null);
         List<String> ddl = schema.ddl(random);
+        reloads = new OracleReloads(random, ddl, schema.tables().size());
         boolean slowClocks = random.nextInt(4) == 0;
         Duration flushTime = Duration.ofMillis(random.nextInt(4) == 0 ? 30 : 2);
         quiet = QUIET.plus(flushTime.multipliedBy(10));
         for (Machine machine : world.machines) {
-            machine.schema = String.join(";\n", ddl);
+            machine.schema = changing ? reloads.variant() : reloads.original();
+            machine.allowDestructive = changing;
             machine.clockReadTime = slowClocks ? CLOCK_READ_TIME : Duration.ZERO;
             machine.flushTime = flushTime;
             if (smallLimits) {
@@ -157,7 +168,14 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
      */
     boolean mayLackTransaction(QueryStates states, boolean durable) {
         boolean notFollowed = states.machine.starts() > 1 || longWaits > 0 || smallLimits;
-        return installsSnapshots || states.query.statement().sql().contains(MEMBERS) || (durable && notFollowed);
+        return installsSnapshots
+                || changing
+                || states.query.statement().sql().contains(MEMBERS)
+                || (durable && notFollowed);
+    }
+
+    boolean isChanging() {
+        return changing;
     }
 
     /** Returns whether few changes are kept, for a short time. */
@@ -165,13 +183,18 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
         return smallLimits;
     }
 
-    /** Returns whether a node may install a snapshot. */
-    boolean canInstallSnapshots() {
-        return installsSnapshots;
+    /** Returns whether a journal may become useless, by a snapshot, other columns or a new actor ID. */
+    boolean mayLoseJournal() {
+        return installsSnapshots || changing;
+    }
+
+    /** Returns whether a stream may end with this failure although its query works. */
+    boolean isExpected(Throwable failure) {
+        return changing && String.valueOf(failure.getMessage()).contains("and with it the columns of the query");
     }
 
     boolean isKnown(ActorId actor, long version) {
-        return installsSnapshots || (version > 0 && version <= written.getOrDefault(actor, 0L));
+        return installsSnapshots || changing || (version > 0 && version <= written.getOrDefault(actor, 0L));
     }
 
     /** Returns an option that waits for a random written version, or null if there is none. */
@@ -228,9 +251,17 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
         if (random.nextInt(3) == 0) {
             follow(members());
         }
+        for (int i = 0; changing && i < schema.tables().size(); i++) {
+            follow(new OracleQuery(
+                    Statement.of("SELECT k0 FROM " + (random.nextBoolean() ? "k_t" : "v_t") + i), false));
+            follow(new OracleQuery(Statement.of("SELECT k0, a FROM t" + i), false));
+        }
         for (int i = 0; i < STEPS; i++) {
             dropHugeQueries();
             step();
+            if (changing && random.nextInt(4) == 0) {
+                change(any());
+            }
             proceed();
         }
         end();
@@ -328,6 +359,38 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
         world.machines.stream()
                 .filter(machine -> machine.running() == null && random.nextInt(4) == 0)
                 .forEach(this::start);
+    }
+
+    private void change(Machine machine) {
+        if (machine.isLeaving()) {
+            return;
+        }
+        if (machine.running() != null && random.nextInt(5) > 0) {
+            reload(machine, random.nextInt(3) == 0 ? reloads.original() : reloads.variant());
+            return;
+        }
+        addToScript("-- " + machine + " gets a new disk with the same files");
+        ActorId before =
+                machine.running() == null ? null : machine.process().node().actorId();
+        machine.crash(1);
+        machine.restore(machine.backUp().stream()
+                .filter(copy -> !copy.file().toString().endsWith(".actor"))
+                .toList());
+        start(machine);
+        if (before != null && !before.equals(machine.process().node().actorId())) {
+            count("new actor IDs");
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
+    private void reload(Machine machine, String wanted) {
+        addToScript("-- " + machine + " reloads " + wanted);
+        machine.process().node().migrate(wanted).whenComplete((plan, failure) -> {
+            count(failure == null ? "reloads" : "refused reloads");
+            if (failure == null) {
+                machine.schema = wanted;
+            }
+        });
     }
 
     /** Writes more than a slow subscriber reads, and then waits until the changes are not kept any more. */
@@ -476,6 +539,10 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
         world.links.heal();
         world.machines.stream().filter(machine -> machine.running() == null).forEach(this::start);
         world.run(FLUSHED);
+        if (changing) {
+            world.machines.forEach(machine -> reload(machine, reloads.original()));
+            world.run(FLUSHED);
+        }
         Agreement agreement = new Agreement(world);
         if (!world.runUntil(agreement::isReached, AGREEMENT)) {
             throw new AssertionError("no agreement within " + AGREEMENT + ": " + agreement.obstacle());

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -45,32 +46,46 @@ class SubscriptionOracleTest {
 
     @Test
     void matchesRepeatedQueries(@TempDir Path directory) throws IOException {
-        run(Seeds.few("subscription", FEW), false, directory);
+        run(Seeds.few("subscription", FEW), Kind.SUBSCRIPTION, directory);
     }
 
     @LongerAtNight
     @Test
     void matchesRepeatedQueriesWithManySeeds(@TempDir Path directory) throws IOException {
-        run(Seeds.many("subscription", IN_CI, NIGHTLY, RANDOM), false, directory);
+        run(Seeds.many("subscription", IN_CI, NIGHTLY, RANDOM), Kind.SUBSCRIPTION, directory);
     }
 
     @LongerAtNight
     @Test
     void matchesRepeatedQueriesThatCopyColumns(@TempDir Path directory) throws IOException {
-        run(Seeds.upTo("copying", 2, NIGHTLY), true, directory);
+        run(Seeds.upTo("copying", 2, NIGHTLY), Kind.COPYING, directory);
     }
 
-    private static void run(LongStream seeds, boolean copies, Path directory) throws IOException {
+    @LongerAtNight
+    @Test
+    void matchesRepeatedQueriesWhileSchemasAndActorIdsChange(@TempDir Path directory) throws IOException {
+        run(Seeds.upTo("changing", 1, NIGHTLY), Kind.CHANGING, directory);
+    }
+
+    /** Kinds of histories, named like the property with their seeds. */
+    private enum Kind {
+        SUBSCRIPTION,
+        COPYING,
+        CHANGING
+    }
+
+    private static void run(LongStream seeds, Kind kind, Path directory) throws IOException {
         Map<String, Integer> counts = new TreeMap<>();
         Map<Long, String> failures = new TreeMap<>();
         for (long seed : seeds.toArray()) {
             Path own = Files.createDirectory(directory.resolve("seed" + seed));
-            try (SubscriptionOracle oracle = new SubscriptionOracle(seed, own, PlantedBug.NONE)) {
-                oracle.copies = copies;
+            try (SubscriptionOracle oracle =
+                    new SubscriptionOracle(seed, own, PlantedBug.NONE, kind == Kind.CHANGING)) {
+                oracle.copies = kind == Kind.COPYING;
                 oracle.run();
                 oracle.counts().forEach((what, count) -> counts.merge(what, count, Integer::sum));
             } catch (AssertionError e) {
-                System.out.println((copies ? "copying" : "subscription") + ".seeds=" + seed + ".." + seed + " fails: "
+                System.out.println(kind.name().toLowerCase(Locale.ROOT) + ".seeds=" + seed + ".." + seed + " fails: "
                         + e.getMessage());
                 failures.put(
                         seed, String.valueOf(e.getMessage()).lines().findFirst().orElse(""));

@@ -3,6 +3,8 @@ package dev.corrosion.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.MembershipOptions;
+import dev.corrosion.NodeMetric;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
@@ -428,6 +430,43 @@ class WholeRowsTest {
         writer.crash(1);
         other.crash(1);
         awaitRows("orders", 1, 16);
+    }
+
+    @Test
+    void versionOfAForgottenNodeCountsAsLostAndIsStillApplied() {
+        world.membership =
+                MembershipOptions.builder().retention(Duration.ofSeconds(60)).build();
+        writer.start();
+        startReader();
+        write(writer, order(1));
+        run(2);
+        withhold(writer, order(2));
+        write(writer, order(3));
+        run(1);
+        writer.crash(1);
+
+        run(30);
+        assertThat(status().lostVersions()).isZero();
+        assertThat(gauge("corrosion.versions.missing")).isEqualTo(1);
+
+        run(90);
+        assertThat(status().lostVersions())
+                .isEqualTo(status().missingVersions())
+                .isEqualTo(1);
+        assertThat(gauge("corrosion.versions.missing")).isZero();
+        assertThat(gauge("corrosion.versions.lost")).isEqualTo(1);
+
+        withheld.clear();
+        writer.start();
+        awaitRows("orders", 3, 30);
+        assertThat(gauge("corrosion.versions.lost")).isZero();
+    }
+
+    private double gauge(String name) {
+        return reader.process().node().metrics().stream()
+                .filter(metric -> metric.name().equals(name))
+                .mapToDouble(NodeMetric::value)
+                .sum();
     }
 
     private void startWriters() {

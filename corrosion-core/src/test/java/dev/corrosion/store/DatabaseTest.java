@@ -7,6 +7,8 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +66,7 @@ class DatabaseTest {
     }
 
     @Test
+    @Needs(Capability.SYMBOLIC_LINKS)
     void detectsTheSameFileBehindSymbolicLinks() throws IOException {
         Path real = Files.createDirectories(file.getParent()).resolve("real.db");
         Files.createSymbolicLink(file, real);

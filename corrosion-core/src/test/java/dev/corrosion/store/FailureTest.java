@@ -273,15 +273,15 @@ class FailureTest {
             assertThatThrownBy(() -> test.database.read(
                             c -> Statements.query(c, Statement.of("SELECT sum(length(bytes)) FROM large"))))
                     .isInstanceOf(CorrosionException.class)
-                    .hasMessageContaining("move the database file away");
+                    .hasMessageContaining("The database file is damaged");
             assertThatThrownBy(() -> test.database
                             .write(c -> TestDatabase.run(c, "UPDATE large SET bytes = 1"))
                             .join())
-                    .hasMessageContaining("move the database file away");
+                    .hasMessageContaining("The database file is damaged");
 
             assertThatThrownBy(() -> test.database.write(test.insert(2)).join())
                     .hasCauseInstanceOf(DatabaseClosedException.class)
-                    .hasMessageContaining("move the database file away");
+                    .hasMessageContaining("The database file is damaged");
             assertThat(test.database.writerFailure()).isPresent();
             assertThat(test.values()).containsExactly(1L);
         }

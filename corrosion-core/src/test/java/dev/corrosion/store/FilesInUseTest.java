@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.internal.FileMode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,13 +24,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /** Acknowledged writes survive a crash, whatever applications, tools and people do with the files meanwhile. */
-@DisabledOnOs(value = OS.WINDOWS, disabledReason = "open files cannot be deleted there")
+@Needs(Capability.INODES)
 class FilesInUseTest {
 
     private final Path directory;

@@ -2,6 +2,7 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Synchronous;
+import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -55,6 +56,8 @@ public final class SimulatedDatabase implements Database {
     private final Connection reader;
     private final Transaction transaction;
     private final ThreadActivity activity = new ThreadActivity();
+    private final DamageSigns damageSigns = new DamageSigns();
+    private @Nullable Throwable writerFailure;
     private long flushedBytes;
 
     /** Snapshots that subscriptions have taken. */
@@ -148,7 +151,7 @@ public final class SimulatedDatabase implements Database {
     }
 
     private <T> void run(WriteTask<T> task, CompletableFuture<T> outcome) {
-        if (closed) {
+        if (closed || writerFailure != null) {
             outcome.completeExceptionally(new DatabaseClosedException("the database is closed", null));
         } else if (outcome.isDone()) {
             return; // cancelled by the caller
@@ -174,6 +177,7 @@ public final class SimulatedDatabase implements Database {
             transaction.commit();
         } catch (SQLException | RuntimeException e) {
             rollBack(e);
+            damageSigns.report(e);
             outcome.completeExceptionally(explained(e));
             return;
         }
@@ -220,6 +224,7 @@ public final class SimulatedDatabase implements Database {
         try {
             return task.run(reader);
         } catch (SQLException e) {
+            damageSigns.report(e);
             throw new CorrosionException(SqlErrors.explain(e), e);
         }
     }
@@ -264,8 +269,10 @@ public final class SimulatedDatabase implements Database {
         if (closed || flushedBytes < CHECKPOINT_BYTES || flushedBytes < walBytes()) {
             return;
         }
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA wal_checkpoint(TRUNCATE)");
+        try {
+            setup.checkpointing(connection);
+            PlainSql.execute(connection, "PRAGMA wal_checkpoint(TRUNCATE)");
+            setup.checkpointed(connection);
         } catch (SQLException e) {
             throw new CorrosionException("cannot checkpoint " + file, e);
         }
@@ -313,7 +320,17 @@ public final class SimulatedDatabase implements Database {
 
     @Override
     public Optional<Throwable> writerFailure() {
-        return Optional.empty();
+        return Optional.ofNullable(writerFailure);
+    }
+
+    @Override
+    public DamageSigns damageSigns() {
+        return damageSigns;
+    }
+
+    @Override
+    public void endWrites(String damage) {
+        writerFailure = SqlErrors.damage(damage);
     }
 
     @Override
@@ -328,10 +345,13 @@ public final class SimulatedDatabase implements Database {
         }
         closed = true;
         try {
-            setup.closing(connection);
+            if (writerFailure == null) {
+                setup.closing(connection);
+                setup.checkpointing(connection);
+            }
             reader.close();
             connection.close();
-            setup.closed(true);
+            setup.closed(writerFailure == null);
         } catch (SQLException e) {
             throw new CorrosionException("cannot close " + file, e);
         }

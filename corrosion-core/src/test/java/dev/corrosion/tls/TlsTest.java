@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.CertificateSource;
 import dev.corrosion.NodeCertificates;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -14,8 +16,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class TlsTest {
@@ -58,7 +58,7 @@ class TlsTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @Needs(Capability.UNIX_FILES)
     void makesKeysReadableOnlyByOwner() throws IOException {
         run("ca", "--out", path("ca"));
         run("node", "--ca", path("ca"), "--out", path("a"));

@@ -11,6 +11,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.observation.CorrosionObservation;
 import dev.corrosion.spring.observation.StatementObservations;
 import java.time.Duration;
@@ -46,6 +47,12 @@ public final class CorrosionTemplate implements AutoCloseable {
     private static final int MAX_THREADS = Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE;
     private static final int MAX_QUEUED_TASKS_PER_THREAD = Schedulers.DEFAULT_BOUNDED_ELASTIC_QUEUESIZE;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    /**
+     * Begins live streams, which reads the database. The threads of the calls would not do, since the application can block
+     * them. Demand does not pass through here, or events could be delivered here as well.
+     */
+    private static final Scheduler SUBSCRIBING = Pool.scheduler("corrosion-subscribing", MAX_THREADS);
 
     private final Corrosion corrosion;
     private final LiveStreams liveStreams;
@@ -151,7 +158,11 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /** Returns the current rows of a query. */
     public <T> Flux<T> query(RowMapper<T> mapper, Statement statement) {
-        return rows(statement).flatMapIterable(rows -> rows).map(mapper::map);
+        return QueryResults.of(rows -> call(
+                        CorrosionObservation.QUERY,
+                        List.of(statement),
+                        () -> QueryResults.fill(rows, corrosion, conversions.write(statement))))
+                .map(mapper::map);
     }
 
     /**
@@ -220,7 +231,7 @@ public final class CorrosionTemplate implements AutoCloseable {
                             .subscribe(conversions.write(statement), options)
                             .handle(mapping);
                 })
-                .subscribeOn(calls);
+                .subscribeOn(SUBSCRIBING, false);
         return liveStreams.untilStop(events);
     }
 
@@ -245,14 +256,14 @@ public final class CorrosionTemplate implements AutoCloseable {
     /** Returns the complete result of a query after each change; see {@link #live(Class, String, Object...)}. */
     public <T> Flux<List<T>> live(RowMapper<T> mapper, Statement statement) {
         Flux<List<T>> results = Flux.defer(() -> corrosion.live(conversions.write(statement)))
-                .subscribeOn(calls)
+                .subscribeOn(SUBSCRIBING, false)
                 .map(rows -> rows.stream().map(mapper::map).toList());
         return liveStreams.untilStop(results);
     }
 
     /** Returns the keys of rows written to a replicated table from now on; see {@link Corrosion#updates}. */
     public Flux<TableUpdate> updates(String table) {
-        return liveStreams.untilStop(Flux.defer(() -> corrosion.updates(table)).subscribeOn(calls));
+        return liveStreams.untilStop(Flux.defer(() -> corrosion.updates(table)).subscribeOn(SUBSCRIBING, false));
     }
 
     /** Returns the mapper that this template uses for a type, for rows from other sources. */

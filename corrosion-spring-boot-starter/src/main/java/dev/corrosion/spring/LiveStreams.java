@@ -1,5 +1,6 @@
 package dev.corrosion.spring;
 
+import dev.corrosion.spring.internal.LiveStreamUse;
 import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationListener;
@@ -15,6 +16,8 @@ import reactor.core.publisher.Sinks;
  * the web server drains its requests: a stream of server-sent events counts as an active request and would delay the
  * graceful shutdown until its timeout. If the web server belongs to a child context, streams are also completed when
  * that context is closed.
+ *
+ * <p>A pause of the context, as for a new actor ID, does not end them: they go on with the node that is opened after it.
  *
  * <p>A context may be stopped and started again; streams that are subscribed to after the restart live until the next
  * stop.
@@ -33,7 +36,12 @@ public final class LiveStreams implements SmartLifecycle, ApplicationListener<Co
 
     /** Returns the stream, completed at the latest when the application begins to stop. */
     public <T> Flux<T> untilStop(Flux<T> stream) {
-        return stream.takeUntilOther(Mono.defer(this::nextStop));
+        // The entry tells subscriptions that they may outlast their node, since they are ended here.
+        return stream.contextWrite(context -> {
+                    LiveStreamUse.report(context);
+                    return context.put(LiveStreams.class, this);
+                })
+                .takeUntilOther(Mono.defer(this::nextStop));
     }
 
     private synchronized Mono<Void> nextStop() {
@@ -88,6 +96,11 @@ public final class LiveStreams implements SmartLifecycle, ApplicationListener<Co
             ending = stop;
         }
         ending.tryEmitEmpty(); // no effect if already emitted
+    }
+
+    @Override
+    public boolean isPauseable() {
+        return false;
     }
 
     @Override

@@ -237,8 +237,9 @@ public record CorrosionOptions(
      * @param host address to bind; null for all addresses if a secret or certificates are configured, otherwise
      *     loopback
      * @param port port to bind; 0 for any free port; null for {@link #DEFAULT_PORT}, or any free port if that is taken
-     * @param advertisedHost address at which other nodes reach this one; null for the bound address or, if that is the
-     *     wildcard, the source address of packets to the seed nodes, otherwise that of the default route
+     * @param advertisedHost address at which other nodes reach this one, in the form of a seed node; its default port is
+     *     the bound one. Null or blank for the bound address or, if that is the wildcard,
+     *     the source address of packets to the seed nodes, otherwise that of the default route
      * @param bootstrap seed nodes: {@code host:port}, {@code host} or {@code [ipv6]:port}; every address of a DNS name
      *     is tried
      * @param networks networks of the cluster, best first: without a host, the node binds and advertises the address of
@@ -261,6 +262,7 @@ public record CorrosionOptions(
                         + " bytes in UTF-8: shorten it on all nodes");
             }
             Placeholder.refuse(id, "corrosion.cluster.id");
+            advertisedHost = advertisedHost == null || advertisedHost.isBlank() ? null : advertisedHost;
             bootstrap = List.copyOf(bootstrap);
             networks = List.copyOf(networks);
         }

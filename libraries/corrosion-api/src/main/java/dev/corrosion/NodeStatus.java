@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -206,6 +207,22 @@ public record NodeStatus(
     /** Returns the number of missing versions of all actors. */
     public long missingVersions() {
         return versions.values().stream().mapToLong(Versions::missing).sum();
+    }
+
+    /**
+     * Returns how many of the {@link #missingVersions} are no longer expected: this node is synced, and their authors have left or are
+     * forgotten. They are still applied if a node with them returns.
+     */
+    public long lostVersions() {
+        if (!activity.sync().synced()) {
+            return 0;
+        }
+        Map<ActorId, Versions> former = new HashMap<>(versions);
+        members.stream()
+                .filter(member -> member.state() != Member.State.LEFT)
+                .map(Member::id)
+                .forEach(former::remove);
+        return former.values().stream().mapToLong(Versions::missing).sum();
     }
 
     /** See {@link Corrosion#unavailable}. The reason is also the first of the {@link #warnings}. */

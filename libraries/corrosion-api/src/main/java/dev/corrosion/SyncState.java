@@ -9,7 +9,8 @@ import java.util.Optional;
  * @param synced see {@link NodeActivity.Sync#synced}
  * @param copying see {@link NodeActivity.Sync#copying}
  * @param reason why the node is not {@linkplain #isCurrent current}, as a sentence for an operator; otherwise empty
- * @param refused whether the node has never had the data, a seed node refuses it, and no member can supply the data
+ * @param refused whether the node has never had the data, a seed node refuses it, and no member can supply the data; or whether its
+ *     database is damaged and has not healed yet
  */
 @Internal
 public record SyncState(Phase phase, boolean synced, boolean copying, String reason, boolean refused) {
@@ -79,7 +80,7 @@ public record SyncState(Phase phase, boolean synced, boolean copying, String rea
         return !stopsRollout() && phase != Phase.UNWRITABLE && unavailable().isEmpty();
     }
 
-    /** Returns whether the node was started with settings that an operator must correct, so that its application is not ready. */
+    /** Returns whether the node is damaged, or was started with settings that an operator must correct, so that its application is not ready. */
     public boolean stopsRollout() {
         return phase == Phase.UNFIT || refused;
     }

@@ -191,6 +191,23 @@ class DiagnosisTests {
     }
 
     @Test
+    void missingVersionIsReportedOnlyWhileItsAuthorIsAMember() {
+        start(CorrosionOptions.builder());
+        await().until(() -> node.status().activity().sync().synced());
+        Member author = new Member(
+                new ActorId(new UUID(1, 2)), "web-2", node.status().address(), Member.State.DOWN, 1, Instant.EPOCH);
+        Map<ActorId, NodeStatus.Versions> gap =
+                Map.of(author.id(), new NodeStatus.Versions(3, List.of(new NodeStatus.Range(2, 2)), List.of()));
+
+        assertThat(Diagnosis.current(node).findings(with(node.status(), List.of(author), gap)))
+                .singleElement()
+                .asString()
+                .contains("has not received all changes");
+        assertThat(Diagnosis.current(node).findings(with(node.status(), List.of(), gap)))
+                .isEmpty();
+    }
+
+    @Test
     void allUseTheWordsOfSqlForTheStateOfAnInstance() throws Exception {
         start(CorrosionOptions.builder());
         instance("UP", "a", "UP", "");
@@ -332,6 +349,10 @@ class DiagnosisTests {
     }
 
     private static NodeStatus with(NodeStatus s, List<Member> members) {
+        return with(s, members, s.versions());
+    }
+
+    private static NodeStatus with(NodeStatus s, List<Member> members, Map<ActorId, NodeStatus.Versions> versions) {
         return new NodeStatus(
                 s.actorId(),
                 s.name(),
@@ -342,7 +363,7 @@ class DiagnosisTests {
                 s.security(),
                 members,
                 s.tables(),
-                s.versions(),
+                versions,
                 s.subscriptions(),
                 s.counters(),
                 s.problems(),

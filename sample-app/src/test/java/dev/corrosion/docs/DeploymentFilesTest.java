@@ -182,6 +182,19 @@ class DeploymentFilesTest {
                 .allMatch(DeploymentFilesTest::isKnown);
     }
 
+    @Test
+    void systemdNeverGivesUpRestartingTheAgent() throws IOException {
+        Path unit = Project.ROOT.resolve("tools/corrosion-distribution/src/main/systemd/corrosion.service");
+        assertThat(Files.readAllLines(unit))
+                .containsSubsequence("[Unit]", "StartLimitIntervalSec=0", "[Service]", "Restart=always");
+    }
+
+    @Test
+    void jobThatDownloadsTheFilesOfAReleaseMayReadThem() throws IOException {
+        String workflow = Files.readString(Project.ROOT.resolve(".github/workflows/release.yml"));
+        assertThat(workflow).containsSubsequence("  publish:", "permissions:", "actions: read", "gh run download");
+    }
+
     /** Returns the names in the command that creates the secret, which is a comment. */
     private static Set<String> secretKeys() throws IOException {
         Set<String> keys = new HashSet<>();

@@ -3,6 +3,8 @@ package dev.corrosion.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * without retries.
  */
 @Tag("long")
+@Needs(Capability.POSIX_SHELL)
 @NullUnmarked
 class GatewayIT {
 

@@ -245,7 +245,7 @@ public final class SampleNode implements AutoCloseable {
     /** Suspends the process, whose connections stay open. */
     void pause() {
         try {
-            Process signal = new ProcessBuilder("kill", "-STOP", Long.toString(process.pid()))
+            Process signal = new ProcessBuilder("/bin/sh", "-c", "kill -STOP " + process.pid())
                     .inheritIO()
                     .start();
             if (signal.waitFor() != 0) {

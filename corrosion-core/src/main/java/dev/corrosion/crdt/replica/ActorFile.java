@@ -21,13 +21,15 @@ import org.jspecify.annotations.Nullable;
  * prevents that a version is used twice after a power failure, and detects an older copy of the database that was put
  * in its place (rules V7 and V8).
  *
- * <p>Text, updated in place: one line, and a second with the {@link RunHistory}, which earlier versions ignore and drop. Thread-safe.
+ * <p>Text, updated in place: one line, a second with the {@link RunHistory}, and a third that says whether there are members. Earlier
+ * versions ignore and drop the later lines. Thread-safe.
  */
 final class ActorFile implements AutoCloseable {
 
     private static final String SUFFIX = ".actor";
     private static final int MAX_BYTES = 512;
     private static final String UNKNOWN = "-";
+    private static final String MEMBERS = "members";
     private static final int FIELDS = 5;
 
     private final FileChannel channel;
@@ -40,15 +42,32 @@ final class ActorFile implements AutoCloseable {
      * @param reserved no version above this has been used
      * @param announced no version above this has been announced to others; all up to it are on disk
      * @param closed whether the database was closed in order, with the announced version as its last
+     * @param members whether the database knows other nodes; null if an earlier version has written the file
      */
-    record Content(ActorId actor, String inode, long reserved, long announced, boolean closed, RunHistory runs) {
+    record Content(
+            ActorId actor,
+            String inode,
+            long reserved,
+            long announced,
+            boolean closed,
+            RunHistory runs,
+            @Nullable Boolean members) {
+
+        /** Returns whether the database is the file that was written. Earlier versions have recorded nothing on Windows. */
+        boolean isOf(Path database) throws IOException {
+            return inode.equals(UNKNOWN) || inode.equals(ActorFile.inode(database));
+        }
+
+        private Content withMembers(boolean members) {
+            return new Content(actor, inode, reserved, announced, closed, runs, members);
+        }
 
         private Content with(long reserved, long announced, boolean closed) {
-            return new Content(actor, inode, reserved, announced, closed, runs);
+            return new Content(actor, inode, reserved, announced, closed, runs, members);
         }
 
         private Content with(RunHistory runs) {
-            return new Content(actor, inode, reserved, announced, closed, runs);
+            return new Content(actor, inode, reserved, announced, closed, runs, members);
         }
 
         private String text() {
@@ -59,7 +78,7 @@ final class ActorFile implements AutoCloseable {
                     Long.toString(reserved),
                     Long.toString(announced),
                     closed ? "closed" : "open");
-            return line(fields) + line(runs.text());
+            return line(fields) + line(runs.text()) + (members == null ? "" : line(members ? MEMBERS : "alone"));
         }
 
         private static @Nullable Content parse(String text) {
@@ -73,7 +92,8 @@ final class ActorFile implements AutoCloseable {
                     Long.parseLong(fields[2]),
                     Long.parseLong(fields[3]),
                     fields[4].equals("closed"),
-                    intactLine(text, 1).map(RunHistory::parse).orElse(RunHistory.NONE));
+                    intactLine(text, 1).map(RunHistory::parse).orElse(RunHistory.NONE),
+                    intactLine(text, 2).map(MEMBERS::equals).orElse(null));
         }
 
         private static String line(String fields) {
@@ -128,12 +148,15 @@ final class ActorFile implements AutoCloseable {
         }
     }
 
-    /** Returns the inode of a file, without the device, whose number may change with a reboot. */
+    /**
+     * Returns the inode of a file, without the device, whose number may change with a reboot. Java tells no inode on Windows, but a copy
+     * has another time of creation there.
+     */
     static String inode(Path database) throws IOException {
-        Object key = Files.readAttributes(database, BasicFileAttributes.class).fileKey();
-        String text = String.valueOf(key);
-        int from = text.indexOf("ino=");
-        return from < 0 ? UNKNOWN : text.substring(from, text.length() - 1);
+        BasicFileAttributes attributes = Files.readAttributes(database, BasicFileAttributes.class);
+        String key = String.valueOf(attributes.fileKey());
+        int from = key.indexOf("ino=");
+        return from < 0 ? "created=" + attributes.creationTime().toMillis() : key.substring(from, key.length() - 1);
     }
 
     /**
@@ -160,6 +183,13 @@ final class ActorFile implements AutoCloseable {
     synchronized void checked() throws IOException {
         if (content.runs().fork() != RunHistory.CHECKED) {
             write(content.with(content.runs().withFork(RunHistory.CHECKED)), false);
+        }
+    }
+
+    /** Records whether the database knows other nodes. */
+    synchronized void hasMembers(boolean members) throws IOException {
+        if (!Boolean.valueOf(members).equals(content.members())) {
+            write(content.withMembers(members), false);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.store.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -54,6 +55,13 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
         return last;
     }
 
+    /** Like {@link #current}, for a database that no node may have opened yet. */
+    static @Nullable ActorId currentIfAny(Connection connection) throws SQLException {
+        return PlainSql.number(connection, "SELECT count(*) FROM sqlite_schema WHERE name = '__corrosion_meta'") == 0
+                ? null
+                : current(connection);
+    }
+
     private static List<String> clocks(Connection connection) throws SQLException {
         return ClockTables.names(PlainSql.list(connection, "SELECT id FROM __corrosion_table", row -> row.getLong(1)));
     }
@@ -98,6 +106,7 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
         long number = PlainSql.number(connection, "SELECT id FROM __corrosion_actor WHERE actor = ?", actor.bytes());
         InternalTables.putMeta(connection, SELF, number);
         InternalTables.putMeta(connection, VERSION, 0);
+        UncomparedRuns.forget(connection);
         return previous;
     }
 
@@ -164,7 +173,8 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
 
     private static ActorId actor(Connection connection, long number) throws SQLException {
         String select = "SELECT actor FROM __corrosion_actor WHERE id = ?";
-        return PlainSql.list(connection, select, row -> ActorId.of(row.getBytes(1)), number)
-                .get(0);
+        return PlainSql.list(connection, select, row -> ActorId.of(row.getBytes(1)), number).stream()
+                .findFirst()
+                .orElseThrow(() -> SqlErrors.damage("its own actor is missing"));
     }
 }

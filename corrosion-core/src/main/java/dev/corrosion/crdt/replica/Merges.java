@@ -45,6 +45,16 @@ public final class Merges {
                 writer.statements(connection), changes, all -> apply(writer.statements(), all, false, versions.last()));
     }
 
+    /** Returns the rows that {@link #applyVersions} would replace by raised ones. */
+    public List<ReplacedRow> replacedBy(Connection connection, List<Change> changes) throws SQLException {
+        return ReplacedRow.find(connection, catalog, changes);
+    }
+
+    /** Merges whole rows like {@link #applyVersions}, but none if a change is rejected; the transaction may then continue. */
+    public MergeResult mergeRows(Connection connection, List<Change> changes) throws SQLException {
+        return atomically(writer.statements(connection), changes, all -> applyVersions(connection, all));
+    }
+
     /** Merges versions read from another database. Rows that are incomplete there stay so (rule R6). */
     public MergeResult mergeVersions(Connection connection, Connection source, List<Change> changes)
             throws SQLException {

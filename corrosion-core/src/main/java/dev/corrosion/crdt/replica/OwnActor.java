@@ -31,6 +31,7 @@ public final class OwnActor {
     private final Versions versions;
     private final Supplier<ActorId> newActor;
     private volatile @Nullable Identity identity;
+    private volatile UncomparedRuns uncompared = UncomparedRuns.NONE;
     private boolean copy;
     private boolean givenUp;
 
@@ -59,6 +60,10 @@ public final class OwnActor {
         identity = now;
         boolean trusted = known != null && known.actor().equals(now.actorId());
         versions.open(file, now.actorId(), trusted ? known : null, Identity.lastVersion(connection));
+        if (file != null) {
+            CheckpointCounts.opened(connection, now.actorId(), trusted && known != null && known.closed());
+            uncompared = UncomparedRuns.begin(connection, now.actorId(), versions.onDisk(), versions.committed());
+        }
         if (versions.committed() > versions.onDisk()) {
             // Other nodes will learn this version, so the next start must not count it as skipped.
             InternalTables.putMeta(connection, Identity.VERSION, versions.committed());
@@ -174,6 +179,11 @@ public final class OwnActor {
         }
     }
 
+    /** Notes beside the database whether it knows other nodes, from which it could heal. Any thread, once its identity is on disk. */
+    public void hasMembers(boolean members) {
+        versions.hasMembers(members);
+    }
+
     /** Notes that a peer knows of no copy of this database, which moves the {@link #fork} of the next run. Any thread. */
     public void checked() {
         versions.checked();
@@ -197,11 +207,21 @@ public final class OwnActor {
     }
 
     /**
-     * Returns whether the version was skipped at the start and is not the last of the skipped ones, which others may
-     * hear of.
+     * Returns whether the version was skipped at this start, or at the first one since the last comparison with a peer, and is not the
+     * last of the skipped ones, which others may hear of.
      */
     public boolean isSkipped(long version) {
-        return version > versions.onDisk() && version < versions.firstCommitted();
+        return (version > versions.onDisk() && version < versions.firstCommitted()) || uncompared.hasSkipped(version);
+    }
+
+    /** Returns the last version that a peer can have got before the first comparison of this run. Any thread. */
+    public long lastShared() {
+        return Math.max(fork(), uncompared.after()); // runs of earlier versions only move the fork
+    }
+
+    /** Notes that this run has compared its versions with a peer, inside the caller's transaction. */
+    public void compared(Connection connection) throws SQLException {
+        UncomparedRuns.forget(connection);
     }
 
     /** Notes the last version if its records may not show it any more. */

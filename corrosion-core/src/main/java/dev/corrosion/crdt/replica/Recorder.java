@@ -54,6 +54,14 @@ public final class Recorder {
         local.begin(now, versions.next());
     }
 
+    /** Takes the next version for changes that the caller merges in this actor's name, inside its transaction. */
+    public long takeVersion() throws SQLException {
+        long version = versions.next();
+        versions.used(version);
+        own.noteVersion();
+        return version;
+    }
+
     /** Keeps the triggers of the schema from firing until {@link #finish}. The writes are recorded all the same. */
     public void skipTriggers() {
         local.skipTriggers();

@@ -173,6 +173,16 @@ public final class Replica implements ConnectionSetup {
     }
 
     @Override
+    public void checkpointing(Connection connection) throws SQLException {
+        CheckpointCounts.begin(connection, own.id());
+    }
+
+    @Override
+    public void checkpointed(Connection connection) throws SQLException {
+        CheckpointCounts.complete(connection, own.id());
+    }
+
+    @Override
     public void closing(Connection connection) throws SQLException {
         InternalTables.putMeta(connection, Identity.VERSION, versions.committed());
     }

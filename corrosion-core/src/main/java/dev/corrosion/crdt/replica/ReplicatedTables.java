@@ -104,6 +104,14 @@ final class ReplicatedTables {
      */
     void load(Connection connection, long self) throws SQLException {
         this.self = self;
+        List<ReplicatedTable> tables = read(connection);
+        writeTriggers(connection, tables);
+        change(byName(tables));
+        commit();
+    }
+
+    /** Reads the tables. It writes only if another program has changed their columns. */
+    static List<ReplicatedTable> read(Connection connection) throws SQLException {
         List<ReplicatedTable> tables = new ArrayList<>();
         Map<String, List<Column>> columns = TableReader.columnsByTable(connection, null);
         Map<String, TableOptions> options = TableOptions.read(connection);
@@ -118,9 +126,7 @@ final class ReplicatedTables {
                         connection, row.getLong(1), name, columns.getOrDefault(name, List.of()), options));
             }
         });
-        writeTriggers(connection, tables);
-        change(byName(tables));
-        commit();
+        return tables;
     }
 
     /** Makes a table replicated, except for its triggers, see {@link #writeTriggers}. Returns null if it already is. */

@@ -225,18 +225,22 @@ final class RowClock {
     }
 
     /**
-     * Keeps the stamp of the row while it applies to a cell; otherwise chooses one that applies to as many as possible.
+     * Keeps the stamp of the row while it applies to a cell; otherwise chooses one that applies to as many as possible. A row in its first
+     * life has no sentinel, so its stamp names the insert for as long as the row lives, as it does after local updates (G5).
      */
     private Base layOut() {
         long cl = causalLength();
         Base before = stored;
+        Stamp insert = cl == 1 && sentinel == null ? insert() : null;
         if (before != null && before.n() > 0) {
             Base kept = new Base(cl, before.n(), before.stamp());
-            if (fits(kept)) {
+            boolean namesInsert =
+                    cl == 1 && before.stamp() != null && before.stamp().colVersion() == 1;
+            if (hasAllCells(kept) && (namesInsert || (insert == null && isUseful(kept)))) {
                 return kept;
             }
         }
-        Stamp first = cells.length == 0 ? null : cells[0];
+        Stamp first = insert != null || cells.length == 0 ? insert : cells[0];
         if (first == null) {
             return new Base(cl, 0, sentinel);
         }
@@ -247,20 +251,51 @@ final class RowClock {
         return new Base(cl, n, first);
     }
 
-    /** Returns whether the stamp still applies to a cell, and to none without a record. */
-    private boolean fits(Base base) {
-        boolean useful = false;
-        for (int id = 0; id < base.n(); id++) {
+    /**
+     * Returns the stamp that the insert gave the first cell, if that cell has a record and any is left of the insert. A cell that was written
+     * once is left of it, unless another was written before: then its column was added later.
+     */
+    private @Nullable Stamp insert() {
+        if (cells.length == 0 || cells[0] == null) {
+            return null;
+        }
+        for (int id = 0; id < cells.length; id++) {
             Stamp cell = cells[id];
-            if (cell == null) {
-                if (!clock.isVacant(id)) {
-                    return false;
-                }
-            } else if (cell.equals(base.derived(id))) {
-                useful = true;
+            if (cell != null && cell.colVersion() == 1 && cell.seq() >= id && isEarliest(cell)) {
+                return cell.plus(-id);
             }
         }
-        return useful;
+        return null;
+    }
+
+    private boolean isEarliest(Stamp cell) {
+        for (Stamp other : cells) {
+            if (other != null && other.colVersion() > 1 && !cell.isBefore(other)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether the stamp applies to no cell without a record. */
+    private boolean hasAllCells(Base base) {
+        for (int id = 0; id < base.n(); id++) {
+            if (cells[id] == null && !clock.isVacant(id)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether the stamp still applies to a cell. */
+    private boolean isUseful(Base base) {
+        for (int id = 0; id < base.n(); id++) {
+            Stamp cell = cells[id];
+            if (cell != null && cell.equals(base.derived(id))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the records that the row's stamp does not imply. */

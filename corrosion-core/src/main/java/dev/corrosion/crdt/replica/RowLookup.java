@@ -157,7 +157,8 @@ public final class RowLookup implements AutoCloseable {
                 Cell first = new Cell(null, row.getLong(5), origin(row), row.getLong(7));
                 IntStream.range(0, cells).forEach(id -> written.put(id, first));
                 life.writers.add(origin(row));
-                // Local updates leave this stamp alone, but a merge may put that of an update in its place.
+                // The stamp is that of an update if nothing of the insert has arrived, or an earlier version has merged
+                // it.
                 if (cells == 0 || life.cl > 1 || row.getLong(5) == 1) {
                     life.creation = origin(row);
                 }

@@ -11,7 +11,7 @@ import java.sql.SQLException;
  * @param actor number of the actor of the last write
  * @param version version of that actor
  * @param seq position in that version
- * @param ts time of the write; no decision depends on it
+ * @param ts time of the write; no conflict depends on it
  */
 record Stamp(long colVersion, long actor, long version, long seq, Timestamp ts) {
 
@@ -45,5 +45,15 @@ record Stamp(long colVersion, long actor, long version, long seq, Timestamp ts) 
     /** Returns the record written together with this one, this many seqs later. */
     Stamp plus(long seqs) {
         return new Stamp(colVersion, actor, version, seq + seqs, ts);
+    }
+
+    /** Returns whether this was written first. Between actors only their clocks can tell. */
+    boolean isBefore(Stamp other) {
+        if (actor == other.actor) {
+            return version == other.version ? seq < other.seq : version < other.version;
+        }
+        Long time = ts.number();
+        Long otherTime = other.ts.number();
+        return time != null && otherTime != null && time < otherTime;
     }
 }

@@ -100,16 +100,20 @@ public final class Tombstones {
 
     /** Returns the horizon of collected tombstones. */
     public Horizon horizon() throws SQLException {
+        return horizon(statements);
+    }
+
+    static Horizon horizon(PreparedStatements statements) throws SQLException {
         Map<String, Long> floors = new HashMap<>();
         try (ResultSet rows = statements.query("SELECT name, cl FROM __corrosion_floor")) {
             while (rows.next()) {
                 floors.put(rows.getString(1), rows.getLong(2));
             }
         }
-        return new Horizon(versions("__corrosion_horizon"), floors);
+        return new Horizon(versions(statements, "__corrosion_horizon"), floors);
     }
 
-    private Map<ActorId, Long> versions(String table) throws SQLException {
+    private static Map<ActorId, Long> versions(PreparedStatements statements, String table) throws SQLException {
         Map<ActorId, Long> versions = new HashMap<>();
         try (ResultSet rows = statements.query("SELECT actor, version FROM " + table)) {
             while (rows.next()) {
@@ -122,7 +126,7 @@ public final class Tombstones {
     /** Returns the stored epoch; without one, an epoch from 1970 in which no versions were applied. */
     public Epoch epoch() throws SQLException {
         Long startedAt = InternalTables.meta(connection, EPOCH_START);
-        return new Epoch(versions("__corrosion_epoch"), startedAt == null ? 0 : startedAt);
+        return new Epoch(versions(statements, "__corrosion_epoch"), startedAt == null ? 0 : startedAt);
     }
 
     /** Stores the epoch, so that it survives a restart. */

@@ -49,7 +49,7 @@ final class Versions {
         if (!known.actor().equals(actor)) {
             return "the file beside it belongs to " + known.actor();
         }
-        if (!known.inode().equals(ActorFile.inode(database))) {
+        if (!known.isOf(database)) {
             return "it is not at the place in the file system where it was written";
         }
         if (ActorFile.isInImage(database)) {
@@ -88,7 +88,13 @@ final class Versions {
             file = ActorFile.open(
                     database,
                     new ActorFile.Content(
-                            actor, ActorFile.inode(database), reserved, last, false, runs.withFork(fork)));
+                            actor,
+                            ActorFile.inode(database),
+                            reserved,
+                            last,
+                            false,
+                            runs.withFork(fork),
+                            known == null ? null : known.members()));
         }
     }
 
@@ -105,6 +111,19 @@ final class Versions {
                 opened.checked();
             } catch (IOException e) {
                 // The fork then stays earlier than it need be, so more writes would be recorded again.
+                log.debug("Failed to write the file next to the database: {}", e.toString());
+            }
+        }
+    }
+
+    /** See {@link OwnActor#hasMembers}. */
+    void hasMembers(boolean members) {
+        ActorFile opened = file;
+        if (opened != null) {
+            try {
+                opened.hasMembers(members);
+            } catch (IOException e) {
+                // After damage, the table of the members decides alone then.
                 log.debug("Failed to write the file next to the database: {}", e.toString());
             }
         }

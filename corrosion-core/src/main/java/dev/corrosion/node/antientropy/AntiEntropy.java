@@ -79,6 +79,7 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
         this.tables = new TableExchange(context, members, guard, subscriptions, replication.priority());
         SnapshotRecovery recovery =
                 new SnapshotRecovery(context, tombstones, replication, subscriptions, server, tables, leftOut);
+        replication.applier().saveReplacedRowsWith(recovery::save);
         this.client = new SyncClient(
                 context,
                 replication.queue(),

@@ -1,6 +1,8 @@
 package dev.corrosion.node.antientropy;
 
+import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.replica.ReplacedRow;
 import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.NodeContext;
@@ -9,10 +11,14 @@ import dev.corrosion.node.snapshot.LocalChangesTransfer;
 import dev.corrosion.node.snapshot.SnapshotInstall;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.schema.ClusterTables;
+import dev.corrosion.store.SqlErrors;
 import dev.corrosion.subscription.Subscriptions;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -45,7 +51,50 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
     }
 
     CompletableFuture<LocalChangesTransfer.Result> install(Path snapshot) {
-        return SnapshotInstall.run(snapshot, context, tombstones, leftOut, this);
+        CompletableFuture<LocalChangesTransfer.Result> installed;
+        try {
+            installed = SnapshotInstall.run(snapshot, context, tombstones, leftOut, this);
+        } catch (RuntimeException e) {
+            installed = CompletableFuture.failedFuture(e);
+        }
+        return installed.whenComplete((done, failure) -> {
+            if (failure != null && isUnplanned(failure)) {
+                context.host()
+                        .incidents()
+                        .report(
+                                "snapshot",
+                                "this node failed to install a snapshot, and fetches versions or tries again: "
+                                        + failure);
+            }
+        });
+    }
+
+    /** Saves rows that the snapshot of another node has left out. A failure must not stop the changes of all other rows. */
+    void save(Connection connection, List<ReplacedRow> rows) {
+        try {
+            leftOut.save(connection, context.replica().tables(), rows);
+            context.counters().rowsLeftOut.add(rows.size());
+        } catch (SQLException | CorrosionException e) {
+            context.host()
+                    .incidents()
+                    .report(
+                            "replaced rows",
+                            "a node that has returned replaced rows of the table "
+                                    + rows.get(0).table() + ", and this node has failed to save them: "
+                                    + Objects.requireNonNullElse(e.getCause(), e));
+        }
+    }
+
+    /** A refusal, a stop and a failing disk are planned for, and are shown elsewhere if they last. */
+    private static boolean isUnplanned(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SQLException sql) {
+                return SqlErrors.isCausedByStatement(sql);
+            } else if (cause.getCause() == null) {
+                return !(cause instanceof CorrosionException || cause instanceof IOException);
+            }
+        }
+        return false;
     }
 
     @Override
@@ -60,7 +109,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
         replication.contentReplaced();
         context.loop().execute(() -> replication.queue().submit(new ApplyEvent.Tick()));
         context.counters().rowsLeftOut.add(result.leftOut());
-        subscriptions.changed(
+        subscriptions.schemaChanged(
                 context.replica().tables().stream().map(ReplicatedTable::name).collect(Collectors.toSet()));
         if (result.recorded() > 0) {
             replication.publish(result.recorded(), null);

@@ -269,6 +269,7 @@ public final class SyncClient {
         rows.ask(compare.address());
         boolean tellsQuorum = transport.understands(compare.address(), Feature.QUORUM);
         progress.compared(compare.peer(), found.phase(), tellsQuorum ? found.quorum() : QuorumView.UNKNOWN, lacking);
+        tombstones.compared();
         if (found.epoch() != null) {
             tombstones.offered(found.epoch());
         }

@@ -72,20 +72,33 @@ public final class SyncProgress {
     private boolean ticking;
     private int ticks;
 
+    /**
+     * Creates the state.
+     *
+     * @param healing why the node is not ready if it takes the place of a damaged one
+     * @param lostWrites whether the database has lost its last writes, for which the node waits as if it were told to
+     */
     public SyncProgress(
-            NodeContext context, MemberView members, Applier applier, InitialSync.Start start, Memory memory) {
+            NodeContext context,
+            MemberView members,
+            Applier applier,
+            InitialSync.Start start,
+            Memory memory,
+            Optional<String> healing,
+            boolean lostWrites) {
         this.context = context;
         this.members = members;
         this.applier = applier;
-        this.marked = start == InitialSync.Start.JOINING;
+        this.marked = start == InitialSync.Start.JOINING || start == InitialSync.Start.HEALING;
         this.stored = memory;
         this.machine = new SyncStateMachine(
                 start,
-                timeout(memory),
+                timeout(memory, lostWrites && start == InitialSync.Start.MEMBER),
                 context.options().membership().retention(),
                 memory,
                 facts(Set.of(), Optional.empty()),
                 context.loop().now());
+        machine.healing(healing);
         this.phase = machine.phase();
         this.state = machine.state();
         states.tryEmitNext(state).orThrow();
@@ -95,8 +108,11 @@ public final class SyncProgress {
     }
 
     /** A node without seed nodes has nobody to wait for, except the members of its last run. */
-    private @Nullable Duration timeout(Memory memory) {
+    private @Nullable Duration timeout(Memory memory, boolean lostWrites) {
         Duration wanted = context.options().waitForSync();
+        if (wanted == null && lostWrites) {
+            return InitialSync.SOURCE_TIMEOUT;
+        }
         if (wanted == null || !context.options().cluster().bootstrap().isEmpty()) {
             return wanted;
         }
@@ -153,6 +169,22 @@ public final class SyncProgress {
 
     void failed() {
         failed.incrementAndGet();
+    }
+
+    /** See {@link SyncStateMachine#damaged}. Any thread. */
+    public void damaged(String reason) {
+        context.loop().execute(() -> {
+            machine.damaged(reason);
+            update();
+        });
+    }
+
+    /** See {@link SyncStateMachine#healing}. Any thread. */
+    public void healing(Optional<String> reason) {
+        context.loop().execute(() -> {
+            machine.healing(reason);
+            update();
+        });
     }
 
     /** Decides anew, because the seed nodes may have changed. Any thread. */

@@ -198,7 +198,7 @@ public final class TableExchange {
                     @Override
                     public void committed(Learned learned) {
                         if (!learned.changed().isEmpty()) {
-                            subscriptions.changed(learned.changed());
+                            subscriptions.schemaChanged(learned.changed());
                         }
                         stored(learned.known());
                     }

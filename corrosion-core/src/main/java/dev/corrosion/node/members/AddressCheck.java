@@ -216,7 +216,7 @@ final class AddressCheck {
 
     private static String shared(Object one, Object other, InetSocketAddress address) {
         return one + " and " + other + " both advertise the address " + AddressText.numeric(address)
-                + ": set corrosion.cluster.advertised-host on each to its own address";
+                + ": set corrosion.cluster.advertised-host on each to its own address, as host:port if a port is published under another number";
     }
 
     private String describe(Claim claim, Contact contact) {
@@ -224,10 +224,11 @@ final class AddressCheck {
             return shared(claim, "this node", transport.address());
         }
         String told = claim + " advertises the address " + AddressText.numeric(claim.member.address());
-        String wanted = ": set corrosion.cluster.advertised-host on it to an address that other machines can reach";
+        String wanted =
+                ": set corrosion.cluster.advertised-host on it to an address that other machines can reach, as host:port if its port is published under another number";
         return contact == Contact.SELF
                 ? told + ", which is also an address of this machine" + wanted
                 : told + ", and nothing answers this node there" + wanted
-                        + ", or allow UDP packets to and from this port in the firewalls";
+                        + ", or allow UDP packets to and from this port in the firewalls. " + Transport.PACKET_SIZE;
     }
 }

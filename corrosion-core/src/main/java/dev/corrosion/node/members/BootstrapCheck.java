@@ -104,7 +104,7 @@ final class BootstrapCheck {
                             + ". It keeps trying. Check "
                             + (seeds.listsHolders() ? "corrosion.database.port" : "corrosion.cluster.bootstrap")
                             + ", whether nodes run there, and whether"
-                            + " the firewalls allow UDP packets to and from these ports");
+                            + " the firewalls allow UDP packets to and from these ports. " + Transport.PACKET_SIZE);
         }
     }
 }

@@ -78,6 +78,13 @@ public final class MemberStore {
         }
     }
 
+    /** Stores the members that another database has known. */
+    public static void remember(Connection connection, List<MemberRecord> members, long now) throws SQLException {
+        for (MemberRecord member : members) {
+            put(connection, member, null, now);
+        }
+    }
+
     /** Replaces the members in one database with those of another. */
     public static void copy(Connection from, Connection to) throws SQLException {
         PlainSql.execute(to, "DELETE FROM " + TABLE);

@@ -3,6 +3,7 @@ package dev.corrosion.node.members;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
+import dev.corrosion.internal.HostAndPort;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.protocol.MemberRecord;
@@ -36,8 +37,6 @@ public final class SeedResolver implements AutoCloseable {
     /** Addresses tried per round. */
     private static final int MAX_ADDRESSES = 64;
 
-    private record Seed(String host, int port) {}
-
     /**
      * Result of the last lookup.
      *
@@ -45,7 +44,7 @@ public final class SeedResolver implements AutoCloseable {
      */
     record Found(List<InetSocketAddress> addresses, List<String> unknown) {}
 
-    private final List<Seed> seeds;
+    private final List<HostAndPort> seeds;
     private final @Nullable SeedRegistry registry;
     private final AtomicBoolean running = new AtomicBoolean();
     private final ExecutorService executor;
@@ -65,17 +64,17 @@ public final class SeedResolver implements AutoCloseable {
         this.found = new Found(List.of(), List.of());
     }
 
-    private static List<Seed> parse(List<String> bootstrap) {
+    private static List<HostAndPort> parse(List<String> bootstrap) {
         return bootstrap.stream()
                 .map(String::strip)
                 .filter(entry -> !entry.isEmpty())
-                .map(SeedResolver::parse)
+                .map(entry -> HostAndPort.parse(entry, "corrosion.cluster.bootstrap"))
                 .toList();
     }
 
     /** Resolves the names, and returns the addresses known after this time at the latest. */
     public static List<InetAddress> hosts(List<String> bootstrap, Duration patience) {
-        List<Seed> seeds = parse(bootstrap);
+        List<HostAndPort> seeds = parse(bootstrap);
         if (seeds.isEmpty()) {
             return List.of();
         }
@@ -202,10 +201,10 @@ public final class SeedResolver implements AutoCloseable {
     private List<InetSocketAddress> lookUp() {
         Set<InetSocketAddress> addresses = new LinkedHashSet<>(registry == null ? List.of() : registry.addresses());
         List<String> unknown = new ArrayList<>();
-        for (Seed seed : seeds) {
+        for (HostAndPort seed : seeds) {
             try {
                 for (InetAddress address : InetAddress.getAllByName(seed.host())) {
-                    addresses.add(new InetSocketAddress(address, seed.port()));
+                    addresses.add(new InetSocketAddress(address, seed.port().orElse(CorrosionOptions.DEFAULT_PORT)));
                 }
             } catch (UnknownHostException e) {
                 unknown.add(seed.host());
@@ -220,44 +219,5 @@ public final class SeedResolver implements AutoCloseable {
                 .forEach(name -> log.info("Resolved: bootstrap name {}", name));
         found = new Found(addresses.stream().limit(MAX_ADDRESSES).toList(), List.copyOf(unknown));
         return found.addresses();
-    }
-
-    private static Seed parse(String entry) {
-        String host = entry;
-        int port = CorrosionOptions.DEFAULT_PORT;
-        int colon = entry.lastIndexOf(':');
-        boolean bracketed = entry.startsWith("[");
-        boolean hasPort = bracketed ? entry.contains("]:") : colon >= 0 && entry.indexOf(':') == colon;
-        if (hasPort) {
-            host = entry.substring(0, colon);
-            port = port(entry, entry.substring(colon + 1));
-        }
-        if (bracketed) {
-            if (!host.endsWith("]")) {
-                throw malformed(entry);
-            }
-            host = host.substring(1, host.length() - 1);
-        }
-        if (host.isBlank()) {
-            throw malformed(entry);
-        }
-        return new Seed(host, port);
-    }
-
-    private static int port(String entry, String text) {
-        try {
-            int port = Integer.parseInt(text);
-            if (port >= 1 && port <= 0xffff) {
-                return port;
-            }
-        } catch (NumberFormatException e) {
-            throw malformed(entry);
-        }
-        throw malformed(entry);
-    }
-
-    private static CorrosionException malformed(String entry) {
-        return new CorrosionException(
-                "the bootstrap address '" + entry + "' is invalid: write host:port, host, or [ipv6-address]:port");
     }
 }

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Timing;
 import dev.corrosion.crdt.MergeException;
+import dev.corrosion.crdt.replica.ReplacedRow;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +61,8 @@ public final class Applier {
          */
         void databaseOutdated();
     }
+
+    private BiConsumer<Connection, List<ReplacedRow>> saver = (connection, rows) -> {};
 
     private final Replica replica;
     private final Ledger ledger;
@@ -96,6 +100,11 @@ public final class Applier {
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, counters.timings::now);
         this.holdBack = new HoldBackQueue(counters.timings.now());
         this.status = new HoldBackStatus(counters.timings::now);
+    }
+
+    /** Names what saves the rows that raised ones replace, before the commit. Call it before the node starts. */
+    public void saveReplacedRowsWith(BiConsumer<Connection, List<ReplacedRow>> saver) {
+        this.saver = saver;
     }
 
     /** Result of a batch. */
@@ -169,6 +178,9 @@ public final class Applier {
         holdBack.release(transaction);
         if (transaction.incomplete.hasChanged()) {
             outcome.incomplete = HoldBackStatus.Incomplete.read(replica.statements());
+        }
+        if (!transaction.replaced.isEmpty()) {
+            saver.accept(connection, transaction.replaced);
         }
         transaction.update.store(connection);
         return outcome;

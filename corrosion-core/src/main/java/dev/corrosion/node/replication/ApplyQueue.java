@@ -8,6 +8,7 @@ import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseClosedException;
+import dev.corrosion.store.SqlErrors;
 import dev.corrosion.store.WriteTask;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,6 +23,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Queue of received messages in order of arrival. The writer applies one batch at a time; everything that arrives
@@ -300,7 +302,9 @@ public final class ApplyQueue {
 
     private void done(List<Item> batch, @Nullable Throwable failure) {
         if (failure != null && !(failure instanceof DatabaseClosedException)) {
-            log.error("Failed to apply changes from peers; they will be requested again", failure);
+            log.atLevel(SqlErrors.levelOf(failure, Level.ERROR))
+                    .setCause(failure)
+                    .log("Failed to apply changes from peers; they will be requested again");
             applier.failed();
         }
         if (failure == null && isHolding() && ticking.compareAndSet(false, true)) {

@@ -8,6 +8,7 @@ import dev.corrosion.crdt.replica.IncompleteRow;
 import dev.corrosion.crdt.replica.IncompleteRows;
 import dev.corrosion.crdt.replica.IncompleteRows.Evidence;
 import dev.corrosion.crdt.replica.Merges;
+import dev.corrosion.crdt.replica.ReplacedRow;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
@@ -52,6 +53,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
 
     final Map<VersionId, MergeException> rejected = new LinkedHashMap<>();
     final List<Authored> authored = new ArrayList<>();
+    final List<ReplacedRow> replaced = new ArrayList<>();
     long versions;
     long outOfOrder;
     long changes;
@@ -166,6 +168,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
     }
 
     private void mergeChanges(List<Change> admitted) throws SQLException {
+        replaced.addAll(merges.replacedBy(connection, admitted));
         merges.applyVersions(connection, admitted).rows().forEach(commit::add);
     }
 

@@ -132,8 +132,8 @@ public final class LocalWriter {
             return counted(refused());
         }
         boolean urgent = priority.areWrittenBy(statements);
-        CompletableFuture<Committed> written =
-                database.write(new Transaction(connection -> execute(connection, statements), check, false, urgent));
+        CompletableFuture<Committed> written = database.write(
+                new Transaction(connection -> execute(connection, statements), check, () -> {}, false, urgent));
         if (urgent) {
             lastWithPriority = written;
         }
@@ -150,6 +150,12 @@ public final class LocalWriter {
      * @param timeout limit for waiting and running together
      */
     public CompletableFuture<WriteResult> writeAlone(TransactionRunner.Body body, Duration timeout) {
+        return writeAlone(body, () -> {}, timeout);
+    }
+
+    /** Also runs {@code committed} on the writer thread, as part of the commit. */
+    public CompletableFuture<WriteResult> writeAlone(
+            TransactionRunner.Body body, Runnable committed, Duration timeout) {
         beforeWrite.run();
         Body alone = connection -> {
             body.run(connection);
@@ -157,7 +163,7 @@ public final class LocalWriter {
         };
         return counted(
                 refusal == null
-                        ? database.write(new Transaction(alone, body::check, true, false), timeout)
+                        ? database.write(new Transaction(alone, body::check, committed, true, false), timeout)
                                 .thenApply(Committed::result)
                         : refused());
     }
@@ -222,6 +228,7 @@ public final class LocalWriter {
 
         private final Body body;
         private final Consumer<Set<String>> check;
+        private final Runnable onCommit;
         private final boolean solo;
         private final boolean urgent;
         private final long given = counters.timings.now();
@@ -229,7 +236,8 @@ public final class LocalWriter {
         /** Start of the last run, since a transaction may have to run again. Writer thread only. */
         private long begun = given;
 
-        Transaction(Body body, Consumer<Set<String>> check, boolean solo, boolean urgent) {
+        Transaction(Body body, Consumer<Set<String>> check, Runnable onCommit, boolean solo, boolean urgent) {
+            this.onCommit = onCommit;
             this.check = check;
             this.body = body;
             this.solo = solo;
@@ -278,6 +286,7 @@ public final class LocalWriter {
             if (version > 0) {
                 listener.committed(version, committed.commit(), committed.part());
             }
+            onCommit.run();
         }
 
         private Commit commit(LocalTransaction transaction, ChangePage page) throws SQLException {

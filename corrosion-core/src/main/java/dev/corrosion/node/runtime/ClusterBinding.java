@@ -3,6 +3,7 @@ package dev.corrosion.node.runtime;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.InsecureClusterException;
+import dev.corrosion.internal.HostAndPort;
 import dev.corrosion.transport.network.MachineNetwork;
 import dev.corrosion.transport.network.NetworkAddress;
 import java.net.InetAddress;
@@ -34,14 +35,16 @@ public record ClusterBinding(InetSocketAddress address, boolean anyPortIfTaken) 
         if (!secured && !host.isLoopbackAddress()) {
             throw insecure("binds " + (cluster.host() == null ? host.getHostAddress() : cluster.host()));
         }
-        if (!secured
-                && cluster.advertisedHost() != null
-                && !resolve(cluster.advertisedHost()).isLoopbackAddress()) {
+        HostAndPort advertised =
+                cluster.advertisedHost() == null ? null : HostAndPort.advertised(cluster.advertisedHost());
+        if (!secured && advertised != null && !resolve(advertised.host()).isLoopbackAddress()) {
             throw insecure("advertises " + cluster.advertisedHost());
         }
         Integer port = cluster.port();
+        boolean isPublished = advertised != null && advertised.port().isPresent(); // it is forwarded to one port only
         return new ClusterBinding(
-                new InetSocketAddress(host, port == null ? CorrosionOptions.DEFAULT_PORT : port), port == null);
+                new InetSocketAddress(host, port == null ? CorrosionOptions.DEFAULT_PORT : port),
+                port == null && !isPublished);
     }
 
     private static InetAddress host(

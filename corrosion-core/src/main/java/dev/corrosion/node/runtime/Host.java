@@ -8,6 +8,7 @@ import dev.corrosion.transport.Transport;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -58,6 +59,11 @@ public interface Host {
 
     /** Returns the scheduler on which subscribers are called. They may block. */
     Scheduler subscribers();
+
+    /** Returns what is wrong with the threads at present. */
+    default List<String> warnings() {
+        return List.of();
+    }
 
     Database openDatabase(CorrosionOptions options, ConnectionSetup setup);
 

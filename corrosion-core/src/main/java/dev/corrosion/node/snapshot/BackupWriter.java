@@ -3,6 +3,7 @@ package dev.corrosion.node.snapshot;
 import dev.corrosion.Backup;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.BackupChecksum;
+import dev.corrosion.internal.Directories;
 import dev.corrosion.node.runtime.Futures;
 import dev.corrosion.store.CopyProgress;
 import dev.corrosion.store.Database;
@@ -115,13 +116,9 @@ public final class BackupWriter {
         }
     }
 
-    static void force(Path file) throws IOException {
+    public static void force(Path file) throws IOException {
         if (Files.isDirectory(file)) {
-            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-                channel.force(true);
-            } catch (IOException e) {
-                log.debug("This file system does not flush directories: {}", e.toString());
-            }
+            Directories.flush(file);
             return;
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {

@@ -2,6 +2,7 @@ package dev.corrosion.node.snapshot;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.replica.ReplacedRow;
 import dev.corrosion.internal.BackupChecksum;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,6 +88,16 @@ public final class LeftOutFiles {
             log.warn("{} (rows: {})", files.get(file), rows.rows());
         } catch (SQLException | IOException e) {
             throw notSaved(directory, e);
+        }
+    }
+
+    /** Saves rows in a file of their own. On the writer thread. */
+    public void save(Connection source, List<ReplicatedTable> tables, List<ReplacedRow> rows) throws SQLException {
+        try (LeftOutFile file = begin(source, tables)) {
+            for (ReplacedRow row : rows) {
+                file.add(row.table(), row.pk(), row.row());
+            }
+            keep(file);
         }
     }
 

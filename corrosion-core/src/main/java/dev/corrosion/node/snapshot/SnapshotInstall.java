@@ -3,6 +3,7 @@ package dev.corrosion.node.snapshot;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions.SchemaSource;
+import dev.corrosion.crdt.replica.CheckpointCounts;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.ledger.ActorVersions;
@@ -143,6 +144,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         MemberStore.createTable(offline);
         MemberStore.copy(connection, offline);
         SnapshotDatabase.copyDatabaseName(connection, offline);
+        CheckpointCounts.copy(connection, offline, context.self());
         return true;
     }
 

@@ -1,6 +1,7 @@
 package dev.corrosion.node.tombstones;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.crdt.replica.Tombstones.Epoch;
@@ -16,6 +17,7 @@ import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.protocol.HorizonMismatch;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseClosedException;
+import dev.corrosion.store.SqlErrors;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.transport.Peer;
 import java.sql.Connection;
@@ -36,6 +38,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Collects tombstones that all members have received, aligns the horizon with those of peers, and detects that this
@@ -87,6 +90,11 @@ public final class TombstoneCollector {
 
         /** Returns whether this node is current, which a part of a divided cluster without the majority is not (G1). */
         boolean isCurrent();
+        /** A peer has collected a tombstone of this actor that this database has never sent, so it is an older copy (V8). */
+        void copyFound();
+
+        /** Returns whether this node is known to be a copy. Its ledger then lists versions whose content it may lack. */
+        boolean isCopy();
 
         /** The database could not be replaced: writes must be refused from now on, with this reason. */
         void stuck(String reason);
@@ -120,8 +128,10 @@ public final class TombstoneCollector {
     private final AtomicBoolean collecting = new AtomicBoolean();
     private final AtomicBoolean catchingUp = new AtomicBoolean();
     private final AtomicBoolean servedStored = new AtomicBoolean();
+    private final AtomicBoolean comparedStored = new AtomicBoolean();
     private final AtomicInteger earlyCopies = new AtomicInteger();
     private final AtomicInteger failedCopies = new AtomicInteger();
+    private volatile boolean hasCompared;
     private volatile long failedAt;
 
     /** When this node started, or a peer that is ahead of it has last shown all versions below its horizon. */
@@ -231,6 +241,9 @@ public final class TombstoneCollector {
     @SuppressWarnings("FutureReturnValueIgnored") // the peer asks again, whether this succeeds or not
     public @Nullable HorizonMismatch asked(ActorId peer, Map<ActorId, ActorVersions> holds, Horizon theirs) {
         Horizon horizon = rule.horizon();
+        if (!mayJudge(theirs)) {
+            return new HorizonMismatch(horizon, true);
+        }
         TombstoneRule.Relation relation = rule.asked(peer, holds, theirs, ledger.snapshot(), members());
         note(peer, relation, theirs);
         switch (relation) {
@@ -252,6 +265,47 @@ public final class TombstoneCollector {
         throw new IllegalStateException(relation.toString());
     }
 
+    /**
+     * Returns whether the ledger tells if this node has passed a horizon. That of an older copy does not: it lists the numbers of the
+     * deletions that it has missed, since it has skipped them or used them again. Such a node must first take a new identity.
+     */
+    private boolean mayJudge(Horizon theirs) {
+        OwnActor own = replica.own();
+        long collected = theirs.versions().getOrDefault(own.id(), 0L);
+        if (collected > rule.horizon().versions().getOrDefault(own.id(), 0L)) {
+            if (collected > own.version()
+                    || own.isSkipped(collected)
+                    || (!hasCompared && collected > own.lastShared())) {
+                listener().copyFound();
+            }
+            if (listener().isCopy()) {
+                return false;
+            }
+        }
+        compared();
+        return true;
+    }
+
+    /** Records a comparison with a peer, after which that may have any version of this node. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the next comparison tries again
+    public void compared() {
+        hasCompared = true;
+        if (comparedStored.compareAndSet(false, true)) {
+            database.writeInternal(connection -> {
+                        replica.own().compared(connection);
+                        return true;
+                    })
+                    .thenCompose(done -> database.durable())
+                    .thenRun(() -> {
+                        replica.own().hasMembers(true);
+                        if (!listener().isCopy()) {
+                            replica.own().checked(); // a node that is only asked would wait long for that
+                        }
+                    })
+                    .whenComplete((done, failure) -> comparedStored.set(failure == null));
+        }
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored") // the next request tries again
     private void served() {
         rule.served();
@@ -266,6 +320,9 @@ public final class TombstoneCollector {
 
     /** Handles such a reply. Completes with whether the horizon has moved, so that the peer should be asked again. */
     public CompletableFuture<Boolean> answered(ActorId peer, HorizonMismatch answer) {
+        if (!mayJudge(answer.horizon())) {
+            return CompletableFuture.completedFuture(false);
+        }
         TombstoneRule.Relation relation = rule.answered(answer.horizon(), answer.behind(), ledger.snapshot());
         note(peer, relation, answer.horizon());
         return relation == TombstoneRule.Relation.TO_BE_ALIGNED || relation == TombstoneRule.Relation.PEER_BEHIND
@@ -328,7 +385,8 @@ public final class TombstoneCollector {
      * node has returned from a long absence. Those that were away with it need the rows that it has brought (G5).
      *
      * @return null while this new node has a horizon but not the versions below it, so that its ledger does not tell what
-     *     the cluster has seen. That ends after a while, since their last holder may be gone
+     *     the cluster has seen. That ends after a while, since their last holder may be gone. Also null while this node is known to
+     *     be a copy, whose ledger lists versions that it lacks
      */
     public synchronized @Nullable Object snapshotBasis() {
         HorizonFingerprint horizon = known();
@@ -338,7 +396,7 @@ public final class TombstoneCollector {
             incompleteSince = loop.now();
         }
         boolean waits = incompleteSince != null && loop.now() - incompleteSince < MAX_INCOMPLETE * grace.toNanos();
-        return waits ? null : List.of(horizon.fingerprint(), returns.get());
+        return waits || listener().isCopy() ? null : List.of(horizon.fingerprint(), returns.get());
     }
 
     /**
@@ -402,7 +460,8 @@ public final class TombstoneCollector {
             return CompletableFuture.completedFuture(false);
         }
         return database.writeInternal(extension(other)).exceptionally(failure -> {
-            log.warn("Failed to store the tombstone horizon; it will be tried again: {}", failure.toString());
+            log.atLevel(SqlErrors.levelOf(failure, Level.WARN))
+                    .log("Failed to store the tombstone horizon; it will be tried again: {}", failure.toString());
             return false;
         });
     }
@@ -477,7 +536,8 @@ public final class TombstoneCollector {
                     if (failure == null) {
                         counters.tombstonesCollected.add(done.dropped());
                     } else if (!(failure instanceof DatabaseClosedException)) {
-                        log.warn("Failed to collect tombstones; it will be tried again: {}", failure.toString());
+                        log.atLevel(SqlErrors.levelOf(failure, Level.WARN))
+                                .log("Failed to collect tombstones; it will be tried again: {}", failure.toString());
                     }
                     TombstoneSweep.Step next = failure == null ? done.next() : null;
                     if (next == null) {

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReadSet(Map<String, Set<String>> columns, boolean everything) {
 
+    /** Stands for the schema among changed tables. Every query depends on it. */
+    public static final String SCHEMA = "sqlite_schema";
+
     public ReadSet {
         columns = Collections.unmodifiableMap(new TreeMap<>(columns));
     }
@@ -30,7 +33,9 @@ public record ReadSet(Map<String, Set<String>> columns, boolean everything) {
     /** Returns whether a write to these columns of a table may affect the result; null stands for all columns. */
     public boolean reads(String table, @Nullable Set<String> written) {
         Set<String> read = columns.get(table);
-        return everything || (read != null && (written == null || !Collections.disjoint(written, read)));
+        return everything
+                || table.equals(SCHEMA)
+                || (read != null && (written == null || !Collections.disjoint(written, read)));
     }
 
     static ReadSet of(Program program, DatabaseSchema catalog, ReferencedNames names) {

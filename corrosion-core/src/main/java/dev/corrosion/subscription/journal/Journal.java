@@ -22,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Stores the delivered state of durable queries in a file next to the database, so that subscribers can continue after
@@ -138,7 +139,8 @@ public final class Journal implements AutoCloseable {
 
         @Override
         public void failed(Throwable reason) {
-            log.warn("Failed to remove old durable queries; it will be tried again: {}", reason.toString());
+            log.atLevel(SqlErrors.levelOf(reason, Level.WARN))
+                    .log("Failed to remove old durable queries; it will be tried again: {}", reason.toString());
         }
 
         @Override
@@ -231,7 +233,8 @@ public final class Journal implements AutoCloseable {
         if (batch.size() > 1) {
             queue.oneByOne(batch);
         } else {
-            log.warn("Failed to write the journal of durable subscriptions: {}", reason.toString());
+            log.atLevel(SqlErrors.levelOf(reason, Level.WARN))
+                    .log("Failed to write the journal of durable subscriptions: {}", reason.toString());
             queue.remove(batch.get(0));
             tell(() -> batch.get(0).task().failed(reason));
         }

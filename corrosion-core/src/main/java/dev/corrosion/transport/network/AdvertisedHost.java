@@ -2,6 +2,7 @@ package dev.corrosion.transport.network;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.IpNetwork;
+import dev.corrosion.internal.HostAndPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Determines the address that a node advertises to others.
  *
- * @param name configured host name or address. If null, the bound address is advertised or, if the node listens on all
+ * @param name configured host name or address, with or without a port. If null, the bound address is advertised or, if the node listens on all
  *     addresses, the one chosen by {@link ReachableAddress}
  * @param nodes known addresses of nodes, which influence the choice
  * @param network network of this machine
@@ -73,9 +74,15 @@ public record AdvertisedHost(
      */
     public InetAddress find(InetAddress bound) {
         if (name != null) {
-            return MachineNetwork.withoutScope(resolve(name));
+            return MachineNetwork.withoutScope(
+                    resolve(HostAndPort.advertised(name).host()));
         }
         return bound.isAnyLocalAddress() ? choose() : MachineNetwork.withoutScope(bound);
+    }
+
+    /** Returns the port to advertise. */
+    public int port(int bound) {
+        return name == null ? bound : HostAndPort.advertised(name).port().orElse(bound);
     }
 
     /** Prefers addresses beyond loopback, since some systems resolve their own name to both. */

@@ -33,8 +33,9 @@ final class Addresses {
 
     /** Returns the address to advertise for a bound address. */
     static InetSocketAddress advertised(QuicOptions options, InetSocketAddress bound) {
-        InetSocketAddress advertised =
-                new InetSocketAddress(options.advertised().find(bound.getAddress()), bound.getPort());
+        InetSocketAddress advertised = new InetSocketAddress(
+                options.advertised().find(bound.getAddress()),
+                options.advertised().port(bound.getPort()));
         if (options.loopbackOnly() && !advertised.getAddress().isLoopbackAddress()) {
             throw new InsecureClusterException(
                     "refusing to advertise " + advertised.getAddress().getHostAddress()

@@ -2,6 +2,7 @@ package dev.corrosion.transport.quic;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.feature.Software;
+import dev.corrosion.transport.Contact;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,7 +59,7 @@ final class LinkTable implements QuicLink.Owner {
     private static final Logger log = LoggerFactory.getLogger(LinkTable.class);
 
     private final LocalNode node;
-    private Channel dialSocket;
+    private @Nullable DialSockets dialSockets;
     private Set<InetSocketAddress> ownAddresses;
     private final Map<InetSocketAddress, Route> routes = new HashMap<>();
     private final Set<QuicLink> links = new HashSet<>();
@@ -72,15 +74,22 @@ final class LinkTable implements QuicLink.Owner {
 
     private @Nullable ScheduledFuture<?> deadline;
 
-    LinkTable(LocalNode node, Channel dialSocket, Set<InetSocketAddress> ownAddresses) {
+    LinkTable(LocalNode node, Set<InetSocketAddress> ownAddresses) {
         this.node = node;
-        this.dialSocket = dialSocket;
         this.ownAddresses = ownAddresses;
     }
 
-    /** Sets the socket from which further links are opened. */
-    void setDialSocket(Channel socket) {
-        dialSocket = socket;
+    /** Sets the sockets from which links are opened, and closes the previous ones. */
+    void setDialSockets(DialSockets sockets) {
+        DialSockets previous = dialSockets;
+        dialSockets = sockets;
+        if (previous != null) {
+            previous.close();
+        }
+    }
+
+    private DialSockets dialSockets() {
+        return Objects.requireNonNull(dialSockets, "not started");
     }
 
     /** Sets the addresses at which this node listens. Nothing is sent to them. */
@@ -91,6 +100,12 @@ final class LinkTable implements QuicLink.Owner {
     /** Returns whether this node listens at an address. */
     boolean isOwn(InetSocketAddress address) {
         return ownAddresses.contains(address);
+    }
+
+    /** See {@link Route#answerer}. */
+    Contact answererAt(InetSocketAddress address) {
+        Route route = routes.get(address);
+        return route == null ? Contact.ANSWERED : route.answerer();
     }
 
     /** Returns the announced software of the peer at an address. Thread-safe. */
@@ -128,6 +143,7 @@ final class LinkTable implements QuicLink.Owner {
     }
 
     private void send(OutgoingMessage message, Route route) {
+        route.expireLink(node.nanoTime().getAsLong(), node.options().connectTimeout());
         QuicLink link = route.link();
         if (link != null && link.isOpen()) {
             message.sendOn(link, node);
@@ -162,10 +178,13 @@ final class LinkTable implements QuicLink.Owner {
     }
 
     private void dial(Route route) {
-        route.dialStarted();
+        dialSockets().use(route.dialStarted(), socket -> dial(route, socket));
+    }
+
+    private void dial(Route route, Channel socket) {
         InetSocketAddress to = route.address();
         int timeout = Math.toIntExact(node.options().connectTimeout().toMillis());
-        QuicChannel.newBootstrap(dialSocket)
+        QuicChannel.newBootstrap(socket)
                 .handler(connections(to))
                 .streamHandler(streams())
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeout)
@@ -258,7 +277,7 @@ final class LinkTable implements QuicLink.Owner {
         if (dialled != null) {
             Route via = route(dialled);
             if (via != null) {
-                via.dialEnded();
+                via.dialEnded(advertised);
                 assign(via, chosen);
             }
         }
@@ -411,6 +430,9 @@ final class LinkTable implements QuicLink.Owner {
         if (route == null || (link.isReady() && !link.wasRefused())) {
             return;
         }
+        if (link.ledToSelf()) {
+            route.dialLedToSelf();
+        }
         dialFailed(route, link.wasRefused());
     }
 
@@ -439,7 +461,7 @@ final class LinkTable implements QuicLink.Owner {
             route.takeWaiting().forEach(message -> message.drop(node, "the transport is closed"));
         }
         new ArrayList<>(links).forEach(QuicLink::closeGracefully);
-        deadline = dialSocket.eventLoop().schedule(this::closeAll, graceMillis, TimeUnit.MILLISECONDS);
+        deadline = dialSockets().first().eventLoop().schedule(this::closeAll, graceMillis, TimeUnit.MILLISECONDS);
         completeIfClosed();
     }
 

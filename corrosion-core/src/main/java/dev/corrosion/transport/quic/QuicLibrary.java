@@ -4,10 +4,12 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.OpeningException.Reason;
 import io.netty.handler.codec.quic.Quic;
+import io.netty.util.Version;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /** Loads the native library of Netty's QUIC codec, which is extracted from its JAR into a temporary directory. */
 final class QuicLibrary {
@@ -18,10 +20,8 @@ final class QuicLibrary {
     /** Message of the dynamic linker if a file system is mounted with noexec. */
     private static final String NO_EXEC = "failed to map segment";
 
-    /** Reason and remedy on Alpine Linux. */
-    static final String MUSL = ": this process runs on musl, as on Alpine Linux, and the library needs glibc. Use an"
-            + " image with glibc, such as eclipse-temurin:17-jre, or run the node as an agent on such a system and set"
-            + " corrosion.agent=http://<host of the agent>:8788 here";
+    /** Versions before 4.2.18, whose library needs glibc. */
+    private static final Pattern WITHOUT_MUSL = Pattern.compile("4\\.2\\.(\\d|1[0-7])\\..*");
 
     private QuicLibrary() {}
 
@@ -31,14 +31,27 @@ final class QuicLibrary {
      * @throws CorrosionException if it cannot be loaded, with the remedy
      */
     static void require() {
+        if (Musl.isUsedByThisProcess()) {
+            // Before the library is loaded, which can crash the JVM. A jar that hides its version gets a try.
+            Version netty = Version.identify(Quic.class.getClassLoader()).get("netty-codec-native-quic");
+            if (netty != null) {
+                requireSupportOfMusl(netty.artifactVersion());
+            }
+        }
         if (!Quic.isAvailable()) {
-            throw failure(Quic.unavailabilityCause(), Musl.isUsedByThisProcess());
+            Throwable cause = Quic.unavailabilityCause();
+            throw new OpeningException(
+                    Reason.NATIVE_LIBRARY, "cannot load the native library of QUIC" + reason(cause), cause);
         }
     }
 
-    static CorrosionException failure(Throwable cause, boolean musl) {
-        String message = "cannot load the native library of QUIC" + (musl ? MUSL : reason(cause));
-        return new OpeningException(musl ? Reason.MUSL : Reason.NATIVE_LIBRARY, message, cause);
+    static void requireSupportOfMusl(String nettyVersion) {
+        if (WITHOUT_MUSL.matcher(nettyVersion).matches()) {
+            throw new OpeningException(
+                    Reason.MUSL,
+                    "this process runs on musl, as on Alpine Linux, where the QUIC library of Netty " + nettyVersion
+                            + " does not load; set the property netty.version of the build to 4.2.18.Final or later");
+        }
     }
 
     static String reason(Throwable cause) {
@@ -56,8 +69,8 @@ final class QuicLibrary {
             return location + "which is mounted with noexec" + advice;
         }
         return " on " + System.getProperty("os.name") + " " + System.getProperty("os.arch") + ": " + cause
-                + ". Supported are Linux with glibc, macOS and Windows on x86_64, and Linux and macOS on"
-                + " aarch64. Check that the netty-codec-native-quic jar of this platform"
+                + ". Supported are Linux, macOS and Windows on x86_64, and Linux and macOS on aarch64, where glibc must"
+                + " be 2.32 or later, or 2.33 with older versions of Netty. On musl, Netty must be 4.2.18 or later. Check that the netty-codec-native-quic jar of this platform"
                 + " has the same version as netty-codec-classes-quic";
     }
 

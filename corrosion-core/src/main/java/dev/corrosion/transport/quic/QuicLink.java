@@ -166,6 +166,11 @@ final class QuicLink implements FrameSink {
         return refused;
     }
 
+    /** Returns whether the greeting has come from this node. */
+    boolean ledToSelf() {
+        return peer != null && peerInstance == node.hello().instance();
+    }
+
     /** Returns the peer. The link must be ready. */
     Peer peer() {
         return Objects.requireNonNull(peer, "not ready");
@@ -339,13 +344,14 @@ final class QuicLink implements FrameSink {
         if (state != LinkState.OPENING || peer == null || frames == null || !isOpen()) {
             return;
         }
-        deadline.cancel(false);
-        if (peerInstance == node.hello().instance()) {
-            log.debug("{} is an address of this node", remote());
-            refused = true;
-            close(ErrorCode.NORMAL, "this is the same node");
+        if (ledToSelf()) {
+            if (dialled != null) { // a close by the accepting end could overtake its greeting
+                log.debug("{} has led to this node", remote());
+                close(ErrorCode.NORMAL, "this is the same node");
+            }
             return;
         }
+        deadline.cancel(false);
         state = state.to(LinkState.READY);
         readyAt = node.nanoTime().getAsLong();
         exchanges.setPeer(peer);

@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
+import dev.corrosion.internal.Threads;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Transport;
@@ -97,7 +98,7 @@ public final class QuicTransport implements Transport {
 
     /** Binds the sockets, with another clock to check certificates. */
     public static QuicTransport open(QuicOptions options, Clock clock) {
-        return open(options, clock, UnaryOperator.identity());
+        return Threads.onOwnThread("corrosion-bind", () -> open(options, clock, UnaryOperator.identity()));
     }
 
     /** Binds the sockets, with a modified greeting for tests. */
@@ -145,20 +146,15 @@ public final class QuicTransport implements Transport {
                 new RefusalLog(guarded, System::nanoTime),
                 roundTrips,
                 System::nanoTime);
-        LinkTable links = new LinkTable(local, sockets.client(), ownAddresses(initialAddresses));
+        LinkTable links = new LinkTable(local, ownAddresses(initialAddresses));
         node = local;
         table = links;
         linkRenewer = new LinkRenewer(links, sockets.loop(), new SecureRandom());
         byte[] tokenKey = new byte[RetryTokens.KEY_BYTES];
         new SecureRandom().nextBytes(tokenKey);
         RetryTokens tokens = new RetryTokens(tokenKey, local.nanoTime(), links::isBusy);
-        Runnable receive = () -> {
-            links.setDialSocket(sockets.client());
-            sockets.start(
-                    () -> contexts.serverCodec(links.accepted(), links.streams(), tokens),
-                    contexts.clientCodec(),
-                    probes);
-        };
+        Runnable receive = () -> links.setDialSockets(sockets.start(
+                () -> contexts.serverCodec(links.accepted(), links.streams(), tokens), contexts::clientCodec, probes));
         EventLoops.run(sockets.loop(), receive);
         // A node without security must never leave loopback.
         boolean followsNetwork = !options.advertised().networks().isEmpty() && !options.loopbackOnly();
@@ -258,7 +254,9 @@ public final class QuicTransport implements Transport {
                     || (options.loopbackOnly() && !address.getAddress().isLoopbackAddress())) {
                 found.complete(Contact.SILENT);
             } else {
-                probes.send(address).thenAccept(found::complete);
+                probes.send(address)
+                        .thenAccept(contact ->
+                                found.complete(contact == Contact.ANSWERED ? links.answererAt(address) : contact));
             }
         });
         if (!submitted) {

@@ -1,13 +1,18 @@
 package dev.corrosion.transport.quic;
 
+import dev.corrosion.transport.Contact;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** State of an address: the link to use, the attempt to open one, or the time of the next attempt. */
+/**
+ * State of an address: the link to use, the attempt to open one, or the time of the next attempt. The address may be a virtual one, behind
+ * which each of the {@link DialSockets} finds another node.
+ */
 final class Route {
 
     /** Maximum number of messages that wait for a link, regardless of their size. */
@@ -26,6 +31,20 @@ final class Route {
     private int failures;
     private long retryAt;
 
+    /** Number of the socket of the present or the next attempt. */
+    private int socket;
+
+    /** The sockets whose last attempt has led to this node, and those whose last attempt has found no peer. */
+    private final BitSet ledToSelf = new BitSet();
+
+    private final BitSet failed = new BitSet();
+    private boolean attemptLedToSelf;
+
+    /** What the node that was last found here advertises, and how many attempts in a row have found it. */
+    private @Nullable InetSocketAddress found;
+
+    private int timesFound;
+
     Route(InetSocketAddress address, int maxWaitingBytes) {
         this.address = address;
         this.maxWaitingBytes = maxWaitingBytes;
@@ -43,6 +62,8 @@ final class Route {
         link = next;
         if (next != null) {
             failures = 0;
+            ledToSelf.clear();
+            failed.clear();
         }
     }
 
@@ -54,17 +75,65 @@ final class Route {
         return failures == 0 || now - retryAt >= 0;
     }
 
-    void dialStarted() {
-        dialling = true;
+    /**
+     * Gives up a link of this age if further nodes may be behind the address. Otherwise, groups of nodes that have met through one seed
+     * address would never find each other. The link stays in use for the address that its peer advertises.
+     */
+    void expireLink(long now, Duration age) {
+        if (link != null
+                && !link.peer().address().equals(address)
+                && mayHaveOtherNodes()
+                && now - link.readyAt() > age.toNanos()) {
+            link = null;
+        }
     }
 
-    /** Records that the attempt was successful. */
-    void dialEnded() {
+    private boolean mayHaveOtherNodes() {
+        return found != null && !found.equals(address) && timesFound < DialSockets.COUNT;
+    }
+
+    /** Records an attempt, and returns the number of its socket. */
+    int dialStarted() {
+        dialling = true;
+        attemptLedToSelf = false;
+        return socket;
+    }
+
+    /** Records that the attempt has found a peer which advertises this address. */
+    void dialEnded(InetSocketAddress advertised) {
         dialling = false;
+        timesFound = advertised.equals(found) ? timesFound + 1 : 1;
+        found = advertised;
+        if (mayHaveOtherNodes()) {
+            takeNextSocket();
+        }
+    }
+
+    /** Records why the attempt is going to fail. */
+    void dialLedToSelf() {
+        attemptLedToSelf = true;
+        timesFound = 0;
+    }
+
+    private void takeNextSocket() {
+        socket = (socket + 1) % DialSockets.COUNT;
+    }
+
+    /** Returns what the answer to a probe means: this node may have given it itself, while the others behind the address are silent. */
+    Contact answerer() {
+        if (ledToSelf.isEmpty()) {
+            return Contact.ANSWERED;
+        }
+        return failed.isEmpty() ? Contact.SELF : Contact.SILENT;
     }
 
     /** Records a failed attempt and delays the next one, longer each time. */
     void dialFailed(long now, boolean refused) {
+        if (dialling && !refused) { // a node that refuses logs each source port
+            ledToSelf.set(socket, attemptLedToSelf);
+            failed.set(socket, !attemptLedToSelf);
+            takeNextSocket();
+        }
         dialling = false;
         long delay = refused
                 ? REFUSED_RETRY.toNanos()
@@ -100,6 +169,6 @@ final class Route {
     }
 
     boolean isUnused() {
-        return isIdle() && failures == 0;
+        return isIdle() && failures == 0 && !mayHaveOtherNodes();
     }
 }

@@ -1,6 +1,7 @@
 package dev.corrosion.transport.quic;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.EventLoopThreads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -12,7 +13,6 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDatagramChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -63,7 +63,7 @@ final class Sockets implements AutoCloseable {
      * @param addresses addresses of this machine if the transport listens on all of them
      */
     static Sockets bind(InetSocketAddress address, List<InetAddress> addresses) {
-        var group = new SleepingEventLoopGroup(new DefaultThreadFactory(THREAD_NAME, true), NioIoHandler.newFactory());
+        var group = new SleepingEventLoopGroup(new EventLoopThreads(THREAD_NAME, true), NioIoHandler.newFactory());
         try {
             Channel server = bind(group, address);
             AddressSockets addressSockets = null;
@@ -114,17 +114,19 @@ final class Sockets implements AutoCloseable {
         return server.eventLoop();
     }
 
-    /** Starts to receive on all sockets. Event loop only. */
-    void start(Supplier<ChannelHandler> serverCodec, ChannelHandler clientCodec, Probes probes) {
+    /** Starts to receive on all sockets, and returns those from which links are opened. Event loop only. */
+    DialSockets start(Supplier<ChannelHandler> serverCodec, Supplier<ChannelHandler> clientCodec, Probes probes) {
         client.pipeline().addLast(probes);
-        receive(client, clientCodec);
+        receive(client, clientCodec.get());
         receive(server, serverCodec.get());
         if (addressSockets != null) {
             addressSockets.start(socket -> receive(socket, serverCodec.get()));
         }
+        InetSocketAddress anyPort = new InetSocketAddress(bound().getAddress(), 0);
+        return new DialSockets(client, () -> socket(group).bind(anyPort), clientCodec);
     }
 
-    private static void receive(Channel socket, ChannelHandler codec) {
+    static void receive(Channel socket, ChannelHandler codec) {
         socket.pipeline().addLast(codec);
         socket.config().setAutoRead(true);
     }
@@ -165,10 +167,6 @@ final class Sockets implements AutoCloseable {
             ChannelOperations.logFailure("closing a socket", listening.close());
             throw e;
         }
-    }
-
-    Channel client() {
-        return client;
     }
 
     /** Closes the sockets and stops the thread. Waits for its end unless called on it. */

@@ -55,7 +55,28 @@ class SeedResolverTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"host:", "host:0", "host:65536", "host:x", ":80", "[::1:80", "[::1]80"})
+    @ValueSource(
+            strings = {
+                "host:",
+                "host:0",
+                "host:65536",
+                "host:x",
+                ":80",
+                "[::1:80",
+                "[::1]80",
+                "http://host:8787",
+                "http://host",
+                "udp://10.0.0.1",
+                "host/",
+                "a,b",
+                "a:1,b:1",
+                "a b",
+                "a;b",
+                "\"host\"",
+                "user@host:1",
+                "host:1:2",
+                "[host]:1"
+            })
     void rejectsInvalidSeedAddress(String entry) {
         assertThatExceptionOfType(CorrosionException.class)
                 .isThrownBy(() -> new SeedResolver(List.of(entry), null, executor))

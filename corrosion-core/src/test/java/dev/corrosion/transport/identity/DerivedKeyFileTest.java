@@ -2,6 +2,8 @@ package dev.corrosion.transport.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,8 +12,6 @@ import java.security.KeyPair;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DerivedKeyFileTest {
@@ -67,7 +67,7 @@ class DerivedKeyFileTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @Needs(Capability.UNIX_FILES)
     void isReadableByItsOwnerOnly() throws IOException {
         file.write(SECRET, KEYS);
         assertThat(Files.getPosixFilePermissions(path)).isEqualTo(PosixFilePermissions.fromString("rw-------"));

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.IpNetwork;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.identity.ClusterAuthority;
@@ -21,14 +23,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 /**
  * Nodes that listen on all addresses. On Linux all of 127.0.0.0/8 is local, and a socket bound to all addresses answers
  * from 127.0.0.1, as with a second address of a network card.
  */
-@EnabledOnOs(OS.LINUX)
+@Needs(Capability.LOOPBACK_NETWORK)
 class AddressSocketsTest {
 
     private static final ClusterAuthority SECRET = ClusterAuthority.fromSecret("a secret that is only used in tests");

@@ -15,6 +15,8 @@ class MuslTest {
         assertThat(Musl.isUsedBy(mapped(directory, "/lib/ld-musl-x86_64.so.1"))).isTrue();
         assertThat(Musl.isUsedBy(mapped(directory, "/lib/ld-musl-aarch64.so.1")))
                 .isTrue();
+        assertThat(Musl.isUsedBy(mapped(directory, "/usr/lib/x86_64-linux-musl/libc.so")))
+                .isTrue();
         assertThat(Musl.isUsedBy(mapped(directory, "/usr/lib/x86_64-linux-gnu/libc.so.6")))
                 .isFalse();
         assertThat(Musl.isUsedBy(directory.resolve("missing"))).isFalse();

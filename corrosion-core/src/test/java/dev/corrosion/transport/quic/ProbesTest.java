@@ -47,6 +47,16 @@ class ProbesTest {
     }
 
     @Test
+    void doesNotTakeItsOwnAnswerForThatOfAnotherNode() throws InterruptedException {
+        try (TestNode a = TestNode.open();
+                Relay back = new Relay(a.address())) {
+            a.transport().sendFrame(back.address(), Payload.of(new byte[1]));
+            await().until(() -> !a.listener().shed.isEmpty());
+            await().until(() -> a.transport().probe(back.address()).join() == Contact.SELF);
+        }
+    }
+
+    @Test
     void reportsOpenedLinks() {
         try (TestNode a = TestNode.open();
                 TestNode b = TestNode.open()) {

@@ -1,6 +1,8 @@
 package dev.corrosion.transport.quic;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.internal.OpeningException.Reason;
 import java.nio.file.Path;
@@ -9,6 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 class QuicLibraryTest {
@@ -39,14 +43,20 @@ class QuicLibraryTest {
     void reportsSupportedPlatforms(@TempDir Path temporary) {
         System.setProperty(DIRECTORY, temporary.toString());
         assertThat(QuicLibrary.reason(new UnsatisfiedLinkError("no netty_quiche")))
-                .contains("Linux with glibc", "no netty_quiche");
+                .contains("Supported are Linux", "no netty_quiche");
     }
 
-    @Test
-    void failureTellsMuslFromOtherCauses() {
-        UnsatisfiedLinkError cause = new UnsatisfiedLinkError("no netty_quiche");
+    @ParameterizedTest
+    @ValueSource(strings = {"4.2.1.Final", "4.2.9.Final", "4.2.17.Final"})
+    void namesThePropertyToSetIfNettyIsTooOldForMusl(String version) {
+        assertThatThrownBy(() -> QuicLibrary.requireSupportOfMusl(version))
+                .hasMessageContainingAll(version, "netty.version", "4.2.18")
+                .hasFieldOrPropertyWithValue("reason", Reason.MUSL);
+    }
 
-        assertThat(QuicLibrary.failure(cause, true)).hasFieldOrPropertyWithValue("reason", Reason.MUSL);
-        assertThat(QuicLibrary.failure(cause, false)).hasFieldOrPropertyWithValue("reason", Reason.NATIVE_LIBRARY);
+    @ParameterizedTest
+    @ValueSource(strings = {"4.2.18.Final", "4.2.100.Final", "4.3.0.Final", "unknown"})
+    void triesOtherVersionsOnMusl(String version) {
+        assertThatCode(() -> QuicLibrary.requireSupportOfMusl(version)).doesNotThrowAnyException();
     }
 }

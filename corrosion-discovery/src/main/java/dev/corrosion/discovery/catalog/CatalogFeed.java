@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.WriteSubmitter;
@@ -147,7 +148,9 @@ final class CatalogFeed {
             Flux<Runnable> instances = instances().map(step -> () -> apply(step));
             Flux<Runnable> nodes = members().map(rows -> () -> builder.applyMembers(rows));
             // Live queries do not complete when the node stops.
-            Flux<Runnable> rows = instances.concatWith(Flux.error(RowChanges.NodeStoppedException::new));
+            Flux<Runnable> rows = instances
+                    .onErrorComplete(SubscriptionLostException.class)
+                    .concatWith(Flux.error(RowChanges.NodeStoppedException::new));
             return Flux.merge(rows, nodes).handle((change, out) -> {
                 change.run();
                 Catalog now = builder.build();

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.foreign;
 
+import dev.corrosion.internal.EventLoopThreads;
 import dev.corrosion.internal.Pool;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelFuture;
@@ -9,7 +10,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Objects;
@@ -68,7 +68,7 @@ class CheckExecutor {
     private synchronized EventLoopGroup eventLoop() {
         if (eventLoop == null) {
             eventLoop = new MultiThreadIoEventLoopGroup(
-                    1, new DefaultThreadFactory("corrosion-checks", true), NioIoHandler.newFactory());
+                    1, new EventLoopThreads("corrosion-checks", true), NioIoHandler.newFactory());
         }
         return eventLoop;
     }

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.discovery.foreign.ServiceColumns.Values;
+import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.spring.StandardJsonParser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -207,7 +207,7 @@ final class RegistrationFiles {
                 FileMode.createPrivate(file);
                 Files.write(file, json(service).getBytes(UTF_8));
             }
-            flush(folder);
+            Directories.flush(folder);
             replace(folder, NODE, json(run).getBytes(UTF_8));
         });
     }
@@ -235,7 +235,7 @@ final class RegistrationFiles {
         FileMode.createPrivateDirectory(folder);
         replace(folder, LOG, Arrays.copyOf(lines.toByteArray(), 2 * lines.size() + room + MIN_ROOM));
         if (Files.deleteIfExists(folder.resolve(NODE))) {
-            flush(folder); // it would vouch for files that are gone
+            Directories.flush(folder); // it would vouch for files that are gone
         }
         try (var files = Files.newDirectoryStream(folder, SERVICE + "*")) {
             for (Path file : files) {
@@ -303,15 +303,6 @@ final class RegistrationFiles {
         Files.deleteIfExists(temporary);
         FileMode.createPrivate(temporary); // headers of checks may be secret
         write(temporary, 0, content);
-        Files.move(temporary, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-        flush(folder);
-    }
-
-    private static void flush(Path folder) {
-        try (FileChannel channel = FileChannel.open(folder)) {
-            channel.force(true);
-        } catch (IOException e) {
-            log.debug("Cannot flush the directory {}, as on Windows", folder, e);
-        }
+        Directories.move(temporary, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -2,7 +2,9 @@ package dev.corrosion.discovery.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.corrosion.build.Capability;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,7 @@ class ActuatorMetadataTests {
                 + " management.endpoints.web.path-mapping.health=state"
     })
     void leadsToTheHealthEndpoint(WebApplicationType type, String properties) {
+        assumeTrue(!properties.contains("127.0.0.2") || Capability.LOOPBACK_NETWORK.isPresent());
         ServiceInstance instance = register(type, properties);
         Map<String, String> metadata = Map.copyOf(instance.getMetadata());
         String url = metadata.getOrDefault("management.scheme", instance.getScheme()) + "://"

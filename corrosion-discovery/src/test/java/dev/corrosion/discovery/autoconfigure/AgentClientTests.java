@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
@@ -156,6 +158,7 @@ class AgentClientTests {
 
     @Tag("long")
     @Test
+    @Needs(Capability.LOOPBACK_NETWORK)
     void followsAddressOfItsHostWithItsManagementServer() {
         ConfigurableApplicationContext first = agent(0, "127.0.0.2");
         int port = port(first);

@@ -2,6 +2,8 @@ package dev.corrosion.discovery.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +58,7 @@ class RegisteredPortTests {
         "NONE, spring.grpc.server.ssl.bundle=grpc, https",
         "SERVLET, server.port=-1, http"
     })
+    @Needs(Capability.LOOPBACK_NETWORK)
     void registersGrpcServerIfNoWebServerListens(WebApplicationType type, String property, String scheme) {
         ConfigurableApplicationContext context =
                 applications.runAsGiven(type, Grpc.class, property, "spring.grpc.server.address=127.0.0.2");

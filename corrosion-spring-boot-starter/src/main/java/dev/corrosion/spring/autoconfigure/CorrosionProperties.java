@@ -120,8 +120,9 @@ public record CorrosionProperties(
      *     Set it to the same value on all nodes of a cluster if they could reach nodes of another one.
      * @param host Address to bind. Default: all addresses if a secret or an SSL bundle is set, otherwise loopback.
      * @param port UDP port to bind; 0 for any free port. Default: 8787, or any free port if 8787 is in use.
-     * @param advertisedHost Address at which other nodes reach this node. Set it if the node is behind NAT or in a
-     *     container with a published port. Default: the bound address; if the node is bound to all addresses, the one
+     * @param advertisedHost Address at which other nodes reach this node, as host, host:port or [ipv6]:port. Set it
+     *     if the node is behind NAT or in a container with a published port. Without a port, the bound one is
+     *     advertised. Default: the bound address; if the node is bound to all addresses, the one
      *     from which packets to the seed nodes leave, otherwise that of the default route.
      * @param bootstrap Seed nodes to join, as host, host:port or [ipv6]:port. All addresses of a DNS name are tried.
      *     Leave it empty for a single node or for the first node of a cluster.

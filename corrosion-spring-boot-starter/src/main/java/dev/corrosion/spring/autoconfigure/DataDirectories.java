@@ -1,13 +1,11 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.LockFile;
 import dev.corrosion.node.NodeProvider;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +30,7 @@ final class DataDirectories {
     private final Map<String, Path> chosen = new HashMap<>();
 
     /** Locks that keep other processes from choosing a directory until its node is open. */
-    private final Map<Path, FileChannel> reservations = new HashMap<>();
+    private final Map<Path, LockFile> reservations = new HashMap<>();
 
     /** @param first the default directory */
     DataDirectories(Path first) {
@@ -95,18 +93,15 @@ final class DataDirectories {
         if (reservations.containsKey(directory)) {
             return false;
         }
-        FileChannel channel = FileChannel.open(
-                Files.createDirectories(directory).resolve("start.lock"),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE);
-        reservations.put(directory, channel);
+        LockFile lock = LockFile.tryTake(Files.createDirectories(directory), "start");
+        if (lock == null) {
+            return false;
+        }
+        reservations.put(directory, lock);
         boolean free = false;
         try {
-            free = channel.tryLock() != null
-                    && !NodeProvider.isOpen(directory.resolve(CorrosionProperties.DATABASE_FILE));
+            free = !NodeProvider.isOpen(directory.resolve(CorrosionProperties.DATABASE_FILE));
             return free;
-        } catch (OverlappingFileLockException ofAnotherClassLoader) {
-            return false;
         } finally {
             if (!free) {
                 release(directory);
@@ -116,10 +111,10 @@ final class DataDirectories {
 
     /** Ends a reservation, once the lock of the database has taken its place. */
     synchronized void release(Path directory) {
-        FileChannel channel = reservations.remove(directory);
+        LockFile lock = reservations.remove(directory);
         try {
-            if (channel != null) {
-                channel.close();
+            if (lock != null) {
+                lock.close();
             }
         } catch (IOException e) {
             throw new CorrosionException("Failed to unlock " + directory + ": " + e, e);

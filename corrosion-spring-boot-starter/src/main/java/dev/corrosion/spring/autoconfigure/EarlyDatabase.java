@@ -7,10 +7,10 @@ import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
+import dev.corrosion.internal.UnpackedSqlite;
 import dev.corrosion.named.DatabaseLayout;
 import dev.corrosion.node.NodeProvider;
 import dev.corrosion.sql.PlainSql;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -46,26 +46,30 @@ public final class EarlyDatabase {
 
     /**
      * Runs a query on the database file, which a node may have open. Returns empty if the file or the table does not
-     * exist.
+     * exist, or if the file is damaged.
      *
      * @param table table or view that the query requires
      * @throws CorrosionException if the file cannot be read
      */
     public static <T> Optional<List<T>> read(
             Path database, String table, String query, List<String> parameters, Reader<T> reader) {
-        if (isBuildTime() || !Files.exists(database)) {
+        if (isBuildTime() || database.toFile().length() == 0) { // SQLite would delete the WAL of an empty file
             return Optional.empty();
         }
         SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);
         // Not opened read-only, because SQLite would then leave its WAL files behind.
-        try (Connection connection = config.createConnection("jdbc:sqlite:" + database.toAbsolutePath());
+        try (Connection connection = UnpackedSqlite.deleteAfter(
+                        config.createConnection("jdbc:sqlite:" + database.toAbsolutePath()));
                 java.sql.Statement statement = connection.createStatement()) {
             statement.execute("PRAGMA query_only = ON");
             return PlainSql.number(connection, TABLE, table) == 0
                     ? Optional.empty()
                     : Optional.of(PlainSql.list(connection, query, reader::read, parameters.toArray()));
         } catch (SQLException e) {
+            if (NodeProvider.isDamage(e)) {
+                return Optional.empty(); // the node heals or says what to do when it is opened
+            }
             throw new CorrosionException("Failed to read the database " + database + ": " + e.getMessage(), e);
         }
     }

@@ -1,8 +1,12 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.internal.RenewableIdentity;
+import dev.corrosion.spring.LiveStreams;
+import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +20,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
- * Pauses and restarts the context when one of its nodes needs a new actor ID. Reopening the node alone would not do: registrations,
+ * Pauses and restarts the context when one of its nodes needs a new actor ID, as a copy or to heal from damage. Reopening the node alone would not do: registrations,
  * listeners and the sessions of clients belong to the old ID. The application's web server keeps running.
  */
 final class IdentityRenewer implements ApplicationListener<ApplicationEvent> {
@@ -26,6 +30,7 @@ final class IdentityRenewer implements ApplicationListener<ApplicationEvent> {
     private static final Duration RETRY = Duration.ofSeconds(5);
 
     private final ConfigurableApplicationContext context;
+    private final List<RestartableCorrosion> nodes = new CopyOnWriteArrayList<>();
     private final AtomicBoolean due = new AtomicBoolean();
 
     /** Whether the start is over, which would fail if it found the node closed. */
@@ -36,6 +41,9 @@ final class IdentityRenewer implements ApplicationListener<ApplicationEvent> {
     }
 
     <T extends RenewableIdentity> T watch(T node) {
+        if (node instanceof RestartableCorrosion restartable) {
+            nodes.add(restartable);
+        }
         node.whenRenewalIsDue(() -> {
             due.set(true);
             renewInBackground();
@@ -88,9 +96,10 @@ final class IdentityRenewer implements ApplicationListener<ApplicationEvent> {
             // Servers of Corrosion outlast a pause, but their sessions must end with the node.
             context.getBeansOfType(SmartLifecycle.class, false, false).values().stream()
                     .filter(bean -> bean.getClass().getName().startsWith("dev.corrosion."))
-                    .filter(bean -> !bean.isPauseable() && bean.isRunning())
+                    .filter(bean -> !bean.isPauseable() && bean.isRunning() && !(bean instanceof LiveStreams))
                     .sorted(Comparator.comparingInt(SmartLifecycle::getPhase).reversed())
                     .forEach(SmartLifecycle::stop);
+            nodes.forEach(RestartableCorrosion::beforeRenewal);
             context.pause();
             context.restart();
             return true;

@@ -14,9 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,6 +25,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Registry of the nodes in development mode on this machine. Each keeps a file locked while it runs, so the entry of a killed
  * process is recognized. The name of the file has the group and the port, its content is the path of the database.
+ *
+ * <p>POSIX drops a lock when its process closes any handle of the file, and other WARs in this process have their own copy of this
+ * class. So a second such file, the gate, is read first: the JVM knows the lock on it even when the system has dropped it.
  */
 final class LocalNodes implements SeedRegistry {
 
@@ -36,12 +37,12 @@ final class LocalNodes implements SeedRegistry {
     /** Beyond the content, since Windows lets nobody else read locked bytes. */
     private static final long LOCKED_BYTE = 1 << 20;
 
-    /** Entries of this process, which would lose a lock by reading the file. Guards all instances. */
-    private static final Map<Path, Path> OWN = new HashMap<>();
+    /** Guards all instances in this process, so that none takes the test of a lock for a node. Class loaders share literals. */
+    private static final Object PROCESS = "dev.corrosion.spring.autoconfigure.LocalNodes";
 
     record Node(InetSocketAddress address, Path database) {}
 
-    private record Entry(Path file, FileChannel channel, InetSocketAddress address) {}
+    private record Entry(Path file, List<FileChannel> locks, InetSocketAddress address) {}
 
     private final Path directory;
     private final OwnDirectory ownership;
@@ -78,14 +79,17 @@ final class LocalNodes implements SeedRegistry {
     public void register(InetSocketAddress address) {
         String name = group + "." + address.getPort() + "." + UUID.randomUUID();
         Path file = directory.resolve(name + ".node");
-        synchronized (OWN) {
+        synchronized (PROCESS) {
             try {
-                // Others delete entries that are not locked, so the file gets its name last.
-                Path draft = Files.writeString(ownership.claim().resolve(name), database.toString());
-                entry = new Entry(file, FileChannel.open(draft, StandardOpenOption.WRITE), address);
-                entry.channel().lock(LOCKED_BYTE, 1, false);
-                Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-                OWN.put(file, database);
+                entry = new Entry(file, new ArrayList<>(), address);
+                for (Path target : List.of(gate(file), file)) {
+                    // Others delete entries that are not locked, so the file gets its name last.
+                    Path draft = Files.writeString(ownership.claim().resolve(name), database.toString());
+                    FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE);
+                    entry.locks().add(channel);
+                    channel.lock(LOCKED_BYTE, 1, false);
+                    Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+                }
             } catch (IOException e) {
                 close();
                 log.warn(
@@ -98,9 +102,10 @@ final class LocalNodes implements SeedRegistry {
 
     @Override
     public List<InetSocketAddress> addresses() {
-        synchronized (OWN) {
+        synchronized (PROCESS) {
             Entry own = entry;
-            if (own != null && !Files.exists(own.file())) { // systems delete old temporary files
+            // Systems delete old temporary files.
+            if (own != null && !(Files.exists(own.file()) && Files.exists(gate(own.file())))) {
                 close();
                 register(own.address());
             }
@@ -139,38 +144,55 @@ final class LocalNodes implements SeedRegistry {
     }
 
     private @Nullable Path databaseIfRunning(Path file) {
-        try {
-            ownership.requireOwn(file);
-        } catch (IOException e) {
-            log.debug("Ignoring the entry {}: {}", file, e.toString());
-            return null;
-        }
-        synchronized (OWN) {
-            if (OWN.containsKey(file)) {
-                return OWN.get(file);
-            }
-            try (FileChannel channel = FileChannel.open(file)) {
-                if (channel.tryLock(LOCKED_BYTE, 1, true) == null) {
-                    return Path.of(Files.readString(file));
+        synchronized (PROCESS) {
+            try {
+                ownership.requireOwn(file);
+                // Earlier versions have no gate.
+                Path other = Files.exists(gate(file)) ? databaseIfLocked(gate(file)) : null;
+                other = other != null ? other : databaseIfLocked(file);
+                if (other == null) {
+                    delete(file);
                 }
-                Files.delete(file);
-            } catch (IOException | OverlappingFileLockException e) {
+                return other;
+            } catch (IOException e) {
                 log.debug("Ignoring the entry {}: {}", file, e.toString());
+                return null;
             }
-            return null;
         }
+    }
+
+    private @Nullable Path databaseIfLocked(Path file) throws IOException {
+        ownership.requireOwn(file);
+        try (FileChannel channel = FileChannel.open(file)) {
+            if (channel.tryLock(LOCKED_BYTE, 1, true) != null) {
+                return null;
+            }
+        } catch (OverlappingFileLockException ofThisProcess) {
+            // the node runs
+        }
+        return Path.of(Files.readString(file));
+    }
+
+    private static Path gate(Path file) {
+        return file.resolveSibling(file.getFileName() + ".gate");
+    }
+
+    private static void delete(Path file) throws IOException {
+        Files.deleteIfExists(gate(file));
+        Files.deleteIfExists(file);
     }
 
     @Override
     public void close() {
-        synchronized (OWN) {
+        synchronized (PROCESS) {
             Entry own = entry;
             entry = null;
             if (own != null) {
-                OWN.remove(own.file());
                 try {
-                    own.channel().close();
-                    Files.deleteIfExists(own.file());
+                    for (FileChannel lock : own.locks()) {
+                        lock.close();
+                    }
+                    delete(own.file());
                 } catch (IOException e) {
                     log.debug("Failed to delete {}: {}", own.file(), e.toString());
                 }

@@ -1,16 +1,14 @@
 package dev.corrosion.spring.backup;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.LockFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -33,7 +31,7 @@ final class BackupDirectory {
 
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("'corrosion-'uuuu-MM-dd'T'HH-mm-ss'Z.db'", Locale.ROOT);
-    private static final String LOCK = ".corrosion-backup.lock";
+    private static final String LOCK = ".corrosion-backup";
 
     /** Part of the name of an incomplete backup. */
     private static final String PARTIAL = ".db.partial-";
@@ -98,29 +96,11 @@ final class BackupDirectory {
      * nobody.
      */
     Optional<Closeable> lock() {
-        FileChannel channel = null;
-        boolean locked = false;
         try {
-            channel = FileChannel.open(directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            locked = channel.tryLock() != null;
-            return locked ? Optional.of(channel) : Optional.empty();
-        } catch (OverlappingFileLockException e) {
-            return Optional.empty();
+            return Optional.ofNullable(LockFile.tryTake(directory, LOCK));
         } catch (IOException e) {
             log.debug("Cannot lock {}: {}", directory, e.toString());
             return Optional.of(() -> {});
-        } finally {
-            if (!locked) {
-                close(channel);
-            }
-        }
-    }
-
-    private static void close(@Nullable FileChannel channel) {
-        try (channel) {
-            // closes it
-        } catch (IOException e) {
-            log.debug("Cannot close a lock: {}", e.toString());
         }
     }
 

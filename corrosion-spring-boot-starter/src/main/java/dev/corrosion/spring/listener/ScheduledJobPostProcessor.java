@@ -187,7 +187,7 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
         }
     }
 
-    /** Spring schedules the proxy of a bean, but destroys its target. */
+    /** Spring calls the proxy of a bean, but destroys its target. */
     private static Object target(Object bean) {
         Object target = AopProxyUtils.getSingletonTarget(bean);
         return target == null ? bean : target(target);
@@ -254,6 +254,8 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
 
     private @Nullable Jobs cancel(Object bean, String beanName) {
         super.postProcessBeforeDestruction(bean, beanName);
+        super.postProcessBeforeDestruction(
+                target(bean), beanName); // by which later patches of Spring 7.0 know the tasks
         Jobs ofBean = jobs.remove(target(bean));
         if (ofBean != null) {
             ofBean.cancellations().forEach(Runnable::run);

@@ -226,7 +226,7 @@ class CorrosionAutoConfigurationTests {
     void suggestsActionsForEnvironmentFailures() {
         assertThat(actionFor(new UnsatisfiedLinkError("netty_quiche42"))).contains("netty-codec-native-quic");
         assertThat(actionFor(new OpeningException(Reason.MUSL, "no library", new UnsatisfiedLinkError("quiche"))))
-                .contains("eclipse-temurin", "corrosion.agent=http://");
+                .contains("<netty.version>", "eclipse-temurin", "corrosion.agent=http://");
         assertThat(actionFor(new OpeningException(Reason.NATIVE_LIBRARY, "no library")))
                 .contains("sqlite-jdbc");
         assertThat(actionFor(new OpeningException(Reason.CERTIFICATES, "refused", new CertificateExpiredException())))

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.build.ForeignProcess;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +48,13 @@ class DataDirectoriesTests {
         assertThat(start("gateway", "Gateway")).isEqualTo("corrosion-gateway");
         assertThat(start("orders", "Orders")).isEqualTo("corrosion");
         assertThat(start("stock", mainClass)).isEqualTo("corrosion-stock.2");
+    }
+
+    @Test
+    void reservationOutlastsTheAttemptOfAnotherWarInThisProcess() throws IOException {
+        start("orders", "Orders");
+        assertThat(start("orders", "Orders")).isEqualTo("corrosion-orders");
+        assertThat(ForeignProcess.findsLocked(first.resolve("start.lock"))).isTrue();
     }
 
     @Test

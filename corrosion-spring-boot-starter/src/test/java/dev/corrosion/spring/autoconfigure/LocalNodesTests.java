@@ -10,9 +10,12 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.Statement;
+import dev.corrosion.build.ForeignProcess;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.NodeProvider;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.core.OverridingClassLoader;
 import org.springframework.util.FileSystemUtils;
 
 class LocalNodesTests {
@@ -64,6 +68,47 @@ class LocalNodesTests {
     }
 
     @Test
+    void listsTheNodeOfAnotherWarInThisProcessAndLeavesItsLock() throws Exception {
+        ClassLoader war = new OverridingClassLoader(getClass().getClassLoader()) {
+            @Override
+            protected boolean isEligibleForOverriding(String name) {
+                return name.startsWith(LocalNodes.class.getPackageName());
+            }
+        };
+        Constructor<?> ofWar =
+                war.loadClass(LocalNodes.class.getName()).getDeclaredConstructor(Path.class, String.class, Path.class);
+        ofWar.setAccessible(true);
+        try (SeedRegistry a =
+                (SeedRegistry) ofWar.newInstance(directory.resolve("nodes"), "", directory.resolve("a"))) {
+            a.register(ADDRESS);
+
+            assertThat(registry("", "b").others())
+                    .containsExactly(new LocalNodes.Node(ADDRESS, directory.resolve("a")));
+            assertThat(ForeignProcess.findsLocked(entry())).isTrue();
+        }
+    }
+
+    @Test
+    void deletesTheFilesOfAKilledNode() throws IOException {
+        Path killed = directory.resolve("killed");
+        try (LocalNodes a = registry("", "a")) {
+            a.register(ADDRESS);
+            FileSystemUtils.copyRecursively(directory.resolve("nodes"), killed);
+        }
+
+        assertThat(new LocalNodes(killed, "", directory.resolve("b")).others()).isEmpty();
+        assertThat(killed).isEmptyDirectory();
+    }
+
+    private Path entry() throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve("nodes"))) {
+            return files.filter(file -> file.toString().endsWith(".node"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    @Test
     void refusesADirectoryOfAnotherUser() throws IOException {
         giveAway(Files.createDirectory(directory.resolve("nodes")));
 
@@ -99,9 +144,7 @@ class LocalNodesTests {
                         .isEqualTo(PosixFilePermissions.fromString("rwx------"));
             }
 
-            try (Stream<Path> entries = Files.list(nodes)) {
-                giveAway(entries.findFirst().orElseThrow());
-            }
+            giveAway(entry());
             assertThat(registry("", "b").others()).isEmpty();
         }
     }

@@ -7,6 +7,9 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
+import dev.corrosion.build.ForeignProcess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,8 +28,6 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -137,6 +138,8 @@ class BackupScheduleTests {
             try (lock) {
                 assertThat(other.check()).as("pause").isPositive();
                 assertThat(times(other)).isEmpty();
+                assertThat(ForeignProcess.findsLocked(backups.resolve(".corrosion-backup.lock")))
+                        .isTrue();
             }
             schedule.check();
             other.check();
@@ -207,7 +210,7 @@ class BackupScheduleTests {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @Needs(Capability.UNIX_FILES)
     void makesPrivateBackupsUnlessAnotherModeIsSet() throws IOException {
         schedule(node, 7).check();
         Path download = Files.createFile(backups.resolve("corrosion-1.db.partial-1"));

@@ -7,6 +7,7 @@ import dev.corrosion.Operations;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.ReadAccess;
@@ -16,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -28,7 +28,9 @@ import reactor.core.scheduler.Schedulers;
 /** Executes operations of clients on the node, with the permissions of the client. */
 final class SessionOperations {
 
-    private final AtomicLong spooledBytes = new AtomicLong();
+    private static final long MAX_ROW_BYTES = 32 << 20;
+
+    private final SpooledRows.Room room = new SpooledRows.Room(0, 0, MAX_ROW_BYTES);
     private final AtomicReference<Map<ActorId, Long>> sharedVersions = new AtomicReference<>(Map.of());
     private final Corrosion corrosion;
     private final ReadAccess reading;
@@ -48,10 +50,10 @@ final class SessionOperations {
     Flux<?> execute(Caller caller, Operation operation) {
         if (operation instanceof Operation.Query query) {
             return Flux.using(
-                    () -> new SpooledRows(() -> corrosion.status().database(), spooledBytes),
+                    () -> new SpooledRows(room),
                     rows -> workers.call(() -> {
                                 reading.requireRowsOrColumns(caller, query.statement());
-                                corrosion.forEachRow(query.statement(), rows::add);
+                                rows.fill(corrosion, query.statement());
                                 return rows;
                             })
                             .flatMapMany(this::parts),
@@ -157,7 +159,7 @@ final class SessionOperations {
     }
 
     private Flux<Operation.Rows> parts(SpooledRows rows) {
-        Flux<Operation.Rows> parts = Flux.<Operation.Rows>generate(sink -> sink.next(rows.next()))
+        Flux<Operation.Rows> parts = Flux.<Operation.Rows>generate(sink -> sink.next(new Operation.Rows(rows.next())))
                 .takeWhile(part -> !part.rows().isEmpty());
         return rows.isInMemory() ? parts : parts.subscribeOn(workers.scheduler());
     }

@@ -5,6 +5,7 @@ import dev.corrosion.BackupProgress;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.client.protocol.Operation.BackupPart;
 import dev.corrosion.internal.BackupChecksum;
+import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.internal.Sha256;
 import java.io.IOException;
@@ -87,7 +88,7 @@ final class BackupFile implements AutoCloseable {
             }
             channel.force(true);
             channel.close();
-            Files.move(partial, target);
+            Directories.move(partial, target);
             return new Backup(target, Files.size(target), Duration.ofNanos(System.nanoTime() - begun));
         } catch (FileAlreadyExistsException e) {
             throw exists(target);

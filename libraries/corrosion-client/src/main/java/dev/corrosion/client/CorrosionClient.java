@@ -23,6 +23,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.SpooledRows;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -252,6 +253,21 @@ public final class CorrosionClient implements Corrosion {
         return parts.size() == 1
                 ? parts.get(0).rows()
                 : parts.stream().flatMap(part -> part.rows().stream()).toList();
+    }
+
+    /** Like {@link #query(Statement)}, also in that it begins again with another agent. */
+    @Internal
+    public void query(Statement statement, SpooledRows rows) {
+        if (!link.isUnused()) {
+            Operation query = new Operation.Query(stored(statement));
+            get(new Retries()
+                    .run(connectionFor(query), open -> ResultStream.of(open, query, Operation.Rows.class)
+                            .doFirst(rows::clear)
+                            .doOnNext(part -> part.rows().forEach(rows::add))
+                            .then(Mono.just(true))
+                            .flux())
+                    .next());
+        }
     }
 
     /** Emits the rows of a query as fast as they are requested. Fails if the connection is lost after the first row. */

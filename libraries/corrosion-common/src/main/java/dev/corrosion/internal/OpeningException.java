@@ -1,6 +1,7 @@
 package dev.corrosion.internal;
 
 import dev.corrosion.CorrosionException;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** The node cannot be opened, for a reason that has a known remedy. */
@@ -10,12 +11,14 @@ public final class OpeningException extends CorrosionException {
     public enum Reason {
         NO_ADDRESS_IN_NETWORK,
         DATABASE_IN_USE,
+        DAMAGED,
         NATIVE_LIBRARY,
         MUSL,
         CERTIFICATES
     }
 
     private final Reason reason;
+    private @Nullable String directory;
 
     public OpeningException(Reason reason, String message) {
         this(reason, message, null);
@@ -24,6 +27,18 @@ public final class OpeningException extends CorrosionException {
     public OpeningException(Reason reason, String message, @Nullable Throwable cause) {
         super(message, cause);
         this.reason = reason;
+    }
+
+    /** Returns the exception for a damaged database that cannot heal. */
+    public static OpeningException damaged(Path database, String message) {
+        OpeningException damaged = new OpeningException(Reason.DAMAGED, message);
+        damaged.directory = database.resolveSibling("").toString();
+        return damaged;
+    }
+
+    /** Returns the directory of the damaged database; null for other reasons. */
+    public @Nullable String directory() {
+        return directory;
     }
 
     public Reason reason() {

@@ -36,7 +36,8 @@ public final class Pool extends AbstractExecutorService {
     private static final Executor SUPPLY = new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), Threads.shared(IDLE));
 
-    private static final Scheduler ELASTIC = scheduler("corrosion-tasks", Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE);
+    private static final Pool TASKS = growing("corrosion-tasks", failure -> {});
+    private static final Scheduler ELASTIC = TASKS.asScheduler();
 
     private final Executor supply;
     private final String name;
@@ -48,7 +49,9 @@ public final class Pool extends AbstractExecutorService {
     // Guarded by this.
     private final Queue<Runnable> waiting = new ArrayDeque<>(1);
     private final List<Thread> running = new ArrayList<>(1);
+    private final @Nullable BlockedThreads blocked;
     private int borrowed;
+    private boolean looking;
     private boolean shutdown;
 
     /**
@@ -65,11 +68,47 @@ public final class Pool extends AbstractExecutorService {
     }
 
     Pool(Executor supply, String name, int threads, int queued, Consumer<Throwable> onFailure) {
+        this(supply, name, threads, queued, onFailure, null);
+    }
+
+    private Pool(
+            Executor supply,
+            String name,
+            int threads,
+            int queued,
+            Consumer<Throwable> onFailure,
+            @Nullable BlockedThreads blocked) {
+        this.blocked = blocked;
         this.onFailure = onFailure;
         this.supply = supply;
         this.name = name;
         this.threads = threads;
         this.maxTasks = (long) threads + queued;
+    }
+
+    /** Returns a pool for code of the application, which adds threads in place of blocked ones. Callers limit the number of tasks. */
+    public static Pool growing(String name, Consumer<Throwable> onFailure) {
+        return new Pool(
+                SUPPLY,
+                name,
+                Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE,
+                Integer.MAX_VALUE,
+                onFailure,
+                new BlockedThreads());
+    }
+
+    /** Returns a warning while tasks wait because all threads that this pool may have are blocked. */
+    public synchronized List<String> warnings() {
+        if (blocked == null || waiting.isEmpty() || blocked.count() < threads + BlockedThreads.MAX_REPLACED) {
+            return List.of();
+        }
+        return List.of("all " + blocked.count() + " threads of " + name + " are blocked, so other subscribers wait:"
+                + " find the blocking code in a thread dump, and move it to a scheduler of your own with publishOn");
+    }
+
+    /** Returns the {@link #warnings} of the {@link #elastic} pool. */
+    public static List<String> elasticWarnings() {
+        return TASKS.warnings();
     }
 
     /** Returns a scheduler whose tasks never queue behind those of others. It need not be disposed. Callers limit the number of tasks. */
@@ -99,12 +138,45 @@ public final class Pool extends AbstractExecutorService {
                 throw new RejectedExecutionException(name + (shutdown ? " is shut down" : " has too many tasks"));
             }
             waiting.add(task);
-            if (borrowed == threads) {
+            if (borrowed >= allowed()) {
+                lookLater(Thread.currentThread().getContextClassLoader());
                 return;
             }
             borrowed++;
         }
         borrow(Thread.currentThread().getContextClassLoader());
+    }
+
+    private int allowed() {
+        return blocked == null ? threads : threads + Math.min(blocked.count(), BlockedThreads.MAX_REPLACED);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
+    private void lookLater(@Nullable ClassLoader loader) {
+        BlockedThreads watched = blocked;
+        if (watched != null && !looking) {
+            looking = true;
+            PoolScheduler.TIMER.schedule(
+                    () -> look(watched, loader), BlockedThreads.LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Replaces the threads that are blocked, as long as tasks wait. */
+    private void look(BlockedThreads watched, @Nullable ClassLoader loader) {
+        int more;
+        synchronized (this) {
+            looking = false;
+            if (waiting.isEmpty()) {
+                return;
+            }
+            watched.lookAt(running);
+            more = Math.max(0, Math.min(waiting.size(), allowed() - borrowed));
+            borrowed += more;
+            lookLater(loader);
+        }
+        for (int i = 0; i < more; i++) {
+            borrow(loader);
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a failure is handled here again
@@ -135,12 +207,17 @@ public final class Pool extends AbstractExecutorService {
 
     private synchronized @Nullable Runnable next(Thread thread) {
         running.remove(thread);
+        if (blocked != null) {
+            blocked.taskEnded(thread);
+        }
         Thread.interrupted(); // an interrupt was meant for the former task
-        Runnable task = waiting.poll();
+        Runnable task = borrowed > allowed() ? null : waiting.poll();
         if (task != null) {
             running.add(thread);
         } else if (--borrowed == 0 && shutdown) {
             terminated.countDown();
+        } else if (!waiting.isEmpty()) {
+            lookLater(thread.getContextClassLoader());
         }
         return task;
     }

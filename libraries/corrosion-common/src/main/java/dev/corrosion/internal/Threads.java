@@ -1,8 +1,11 @@
 package dev.corrosion.internal;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Creates daemon threads, which do not keep an application from ending, and waits for threads. */
 public final class Threads {
@@ -28,6 +31,22 @@ public final class Threads {
             thread.setContextClassLoader(null);
             return thread;
         };
+    }
+
+    /**
+     * Runs a task on a thread that ends with it, and returns its result or throws its exception. Netty leaves a thread local on each
+     * thread that creates a channel. On a thread of a servlet container, that would keep the classes of a WAR after its end.
+     */
+    public static <T> T onOwnThread(String name, Supplier<T> task) {
+        try {
+            return CompletableFuture.supplyAsync(task, run -> daemon(name, run).start())
+                    .join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
     }
 
     /** Waits until the thread has ended. If the caller is interrupted, its interrupt flag is set on return. */

@@ -2,6 +2,7 @@ package dev.corrosion.named;
 
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.HostAndPort;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,10 @@ public final class DatabaseLayout {
                         .resolve(DatabaseNames.FILE))
                 .clusterId(clusterId(application.cluster().id(), name))
                 .bootstrap(List.of());
+        String advertised = application.cluster().advertisedHost();
+        if (advertised != null) { // a port in it is that of the global node
+            options.advertisedHost(HostAndPort.advertised(advertised).host());
+        }
         schema(application, name).forEach(options::schema);
         return options;
     }

@@ -156,12 +156,15 @@ final class StatusCommand extends AgentCommand {
     private static String freshness(NodeStatus status, SyncState state) {
         if (state.unavailable().isPresent()) {
             return "not synchronized yet";
-        } else if (status.missingVersions() > 0) {
-            return status.missingVersions() + " versions are missing";
+        } else if (status.missingVersions() > status.lostVersions()) {
+            return (status.missingVersions() - status.lostVersions()) + " versions are missing";
         } else if (state.phase() == SyncState.Phase.STANDALONE) {
             return "not compared with another node, since it is the only one";
         }
-        return state.isCurrent() ? "up to date" : "may be out of date: " + state.reason();
+        String lost = status.lostVersions() == 0
+                ? ""
+                : ", without " + status.lostVersions() + " versions of nodes that are gone";
+        return state.isCurrent() ? "up to date" + lost : "may be out of date: " + state.reason();
     }
 
     private static String verdict(Report report) {

@@ -2,6 +2,8 @@ package dev.corrosion.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.cli.TestAgent.Result;
 import java.io.IOException;
 import java.io.Writer;
@@ -14,8 +16,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What all commands share: arguments, standard output and memory. {@code .ci/distribution} tests the start script. */
@@ -109,7 +109,7 @@ class InvocationTests {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @Needs(Capability.FULL_DEVICE)
     void failsIfTheDiskIsFull() throws Exception {
         Result result = process(Path.of("/dev/full"), "export", "todo");
 

@@ -3,6 +3,8 @@ package dev.corrosion.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.build.Project;
 import dev.corrosion.cli.TestAgent.Result;
 import java.io.IOException;
@@ -93,6 +95,7 @@ class TemplateTests {
     }
 
     @Test
+    @Needs({Capability.UNIX_FILES, Capability.POSIX_SHELL})
     void followsChangesAcrossRestartOfAgent() throws Exception {
         Files.writeString(template, UPSTREAM);
         Files.writeString(target, "");
@@ -138,9 +141,10 @@ class TemplateTests {
     }
 
     @Test
+    @Needs(Capability.UNIX_FILES)
     void keepsOwnerGroupAndMode() throws IOException {
         render("a longer text", "a.conf");
-        if (TestFiles.isRoot()) {
+        if (Capability.CHANGING_OWNERS.isPresent()) {
             TestFiles.setOwner(target, 10001, 10002);
         }
         String owner = TestFiles.owner(target);
@@ -155,6 +159,7 @@ class TemplateTests {
     }
 
     @Test
+    @Needs(Capability.SYMBOLIC_LINKS)
     void writesThroughLinksAndToFilesOnly() throws IOException {
         Path real = Files.createDirectory(directory.resolve("available")).resolve("a.conf");
         Files.createSymbolicLink(directory.resolve("a.conf"), Path.of("available/a.conf"));
@@ -194,6 +199,7 @@ class TemplateTests {
 
     @Test
     @Tag("long")
+    @Needs(Capability.POSIX_SHELL)
     void repeatsFailedCommandInNextRun() throws IOException {
         String task = failingOnce("false");
 
@@ -205,11 +211,13 @@ class TemplateTests {
     }
 
     @Test
+    @Needs(Capability.POSIX_SHELL)
     void repeatsFailedCommandWithoutChangeOfData() throws Throwable {
         whileFollowing(failingOnce("false"), () -> awaitRuns(2));
     }
 
     @Test
+    @Needs(Capability.POSIX_SHELL)
     void runsCommandThatWasDueBeforeRestart() throws Throwable {
         String task = failingOnce("exec sleep 3600");
         whileFollowing(task, () -> awaitRuns(1));
@@ -229,6 +237,7 @@ class TemplateTests {
 
     @Test
     @Tag("long")
+    @Needs(Capability.POSIX_SHELL)
     void endsHangingCommandWithItsChildren() throws IOException {
         String seconds = "3600." + ProcessHandle.current().pid();
         String task = failingOnce("{ sleep " + seconds + "; true; }");
@@ -241,6 +250,7 @@ class TemplateTests {
     }
 
     @Test
+    @Needs(Capability.SYMBOLIC_LINKS)
     void refusesTargetThatIsATemplateOrAnotherTarget() throws IOException {
         assertThat(render("{{ 1 }}", "./nginx.peb").err()).contains("a file of its own");
         assertThat(template).hasContent("{{ 1 }}");

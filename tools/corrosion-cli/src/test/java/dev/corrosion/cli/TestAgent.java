@@ -119,7 +119,11 @@ public final class TestAgent implements AutoCloseable {
         CommandLine line = CorrosionCommand.create();
         line.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
         int status = line.execute(arguments);
-        return new Result(status, out.toString(), err.toString());
+        return new Result(status, withLineFeeds(out), withLineFeeds(err));
+    }
+
+    private static String withLineFeeds(StringWriter text) {
+        return text.toString().replace(System.lineSeparator(), "\n");
     }
 
     public String address() {

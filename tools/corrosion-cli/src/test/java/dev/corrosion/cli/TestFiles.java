@@ -10,10 +10,6 @@ public final class TestFiles {
 
     private TestFiles() {}
 
-    public static boolean isRoot() {
-        return "root".equals(System.getProperty("user.name"));
-    }
-
     public static String mode(Path file) throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
     }

@@ -16,15 +16,21 @@ import dev.corrosion.Row;
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
+import dev.corrosion.client.ContinuedSubscription;
 import dev.corrosion.internal.ClusterExit;
 import dev.corrosion.internal.IncidentLog;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.RenewableIdentity;
+import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.WriteSubmitter;
+import dev.corrosion.spring.LiveStreams;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -34,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -42,6 +49,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
@@ -53,11 +61,17 @@ import reactor.core.publisher.Sinks;
  * is closed on destruction, after all dependent beans, whose destroy methods can still write.
  *
  * <p>{@link #live} and {@link #members} publish the current state: they emit nothing while the node is closed and
- * continue with the next one. Subscriptions and updates publish individual changes and complete when the node is
- * closed; use a durable subscription to resume.
+ * continue with the next one. Subscriptions and updates publish individual changes. They continue too if {@link
+ * LiveStreams} ends them. Otherwise they complete when the node is closed, or fail if that is for a new actor ID.
  */
 public final class RestartableCorrosion
-        implements Corrosion, WriteSubmitter, ClusterExit, IncidentLog, RenewableIdentity, SmartLifecycle {
+        implements Corrosion,
+                WriteSubmitter,
+                ClusterExit,
+                IncidentLog,
+                RenewableIdentity,
+                SpooledRows.Source,
+                SmartLifecycle {
 
     private final Supplier<Corrosion> opener;
     private final BooleanSupplier endsForGood;
@@ -65,6 +79,10 @@ public final class RestartableCorrosion
     private final RestartableOperations operations =
             new RestartableOperations(() -> current().operations());
     private volatile @Nullable Corrosion node;
+
+    /** The last node that was closed for a new actor ID. Weak, since it has the results of its subscriptions. */
+    private volatile WeakReference<@Nullable Corrosion> renewed = new WeakReference<>(null);
+
     private @Nullable Runnable reopen;
     private boolean closed;
 
@@ -116,6 +134,11 @@ public final class RestartableCorrosion
     public synchronized void whenRenewalIsDue(Runnable reopen) {
         this.reopen = reopen;
         passOnRenewal();
+    }
+
+    /** Announces that the next stop is for a new actor ID, which the application does not expect. */
+    public void beforeRenewal() {
+        renewed = new WeakReference<>(node);
     }
 
     private void passOnRenewal() {
@@ -184,6 +207,32 @@ public final class RestartableCorrosion
         return nodes.asFlux().switchMap(now -> now.map(source).orElseGet(Flux::never));
     }
 
+    /** Returns the stream of the open node, and those of the next ones if the subscriber has an end of its own. */
+    private <T> Flux<T> changes(Function<Corrosion, Flux<T>> ofOne, Supplier<Function<Corrosion, Flux<T>>> ofEach) {
+        return Flux.deferContextual(context -> {
+            if (context.hasKey(LiveStreams.class)) {
+                return oneAfterTheOther(ofEach.get());
+            }
+            Corrosion open = current();
+            return ofOne.apply(open)
+                    .concatWith(Mono.defer(() -> open.equals(renewed.get())
+                            ? Mono.error(new SubscriptionLostException("the node takes a new actor ID: subscribe again"
+                                    + " without a position, or use CorrosionTemplate, whose streams go on"))
+                            : Mono.empty()));
+        });
+    }
+
+    /** Unlike {@link #acrossRestarts}, delivers all that a node has emitted before it turns to the next. */
+    private <T> Flux<T> oneAfterTheOther(Function<Corrosion, Flux<T>> source) {
+        return nodes.asFlux()
+                .onBackpressureLatest()
+                .concatMap(
+                        now -> now.map(open ->
+                                        Flux.defer(() -> source.apply(open)).onErrorComplete(e -> !open.equals(node)))
+                                .orElseGet(Flux::empty),
+                        1);
+    }
+
     @Override
     public ActorId actorId() {
         return current().actorId();
@@ -220,13 +269,19 @@ public final class RestartableCorrosion
     }
 
     @Override
+    public void query(Statement statement, SpooledRows rows) {
+        rows.fill(current(), statement);
+    }
+
+    @Override
     public void forEachRow(Statement statement, Consumer<Row> action) {
         current().forEachRow(statement, action);
     }
 
     @Override
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
-        return Flux.defer(() -> current().subscribe(statement, options));
+        return changes(
+                open -> open.subscribe(statement, options), () -> new ContinuedSubscription(statement, options)::on);
     }
 
     @Override
@@ -236,7 +291,14 @@ public final class RestartableCorrosion
 
     @Override
     public Flux<TableUpdate> updates(String table) {
-        return Flux.defer(() -> current().updates(table));
+        TableUpdate missed = new TableUpdate(table, TableUpdate.Type.ANY, List.of(), null, 0);
+        return changes(open -> open.updates(table), () -> {
+            AtomicBoolean begun = new AtomicBoolean();
+            // Who reads the table after ANY misses nothing, since the node listens by then.
+            return open -> begun.getAndSet(true)
+                    ? open.updates(table).mergeWith(Mono.just(missed)).publishOn(Pool.elastic(), 1)
+                    : open.updates(table);
+        });
     }
 
     @Override

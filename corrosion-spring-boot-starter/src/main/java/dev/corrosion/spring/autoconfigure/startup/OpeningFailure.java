@@ -13,9 +13,10 @@ import java.util.Optional;
 final class OpeningFailure {
 
     private static final String MUSL =
-            "There is no QUIC library for Alpine Linux and other systems with musl. Use an image with glibc, such as"
-                    + " eclipse-temurin:17-jre or one based on Debian, Ubuntu or Red Hat. Or run an agent on a system with"
-                    + " glibc and set corrosion.agent=http://<host of the agent>:8788, which needs no native library.";
+            "Use the latest patch of Spring Boot, or set the version of Netty: with Maven, add"
+                    + " <netty.version>4.2.21.Final</netty.version> to the properties; with Gradle, set"
+                    + " ext['netty.version'] = '4.2.21.Final'. Or use an image with glibc, such as eclipse-temurin:17-jre, or set"
+                    + " corrosion.agent=http://<host of an agent>:8788, which needs no native library.";
 
     private static final String NATIVE_LIBRARY =
             "Check that sqlite-jdbc 3.51.3 or later and the netty-codec-native-quic jar for this platform, in the version of"
@@ -57,6 +58,7 @@ final class OpeningFailure {
             case DATABASE_IN_USE ->
                 "Stop the other process, or set corrosion.node.data-directory to another directory. Each node needs a"
                         + " database of its own.";
+            case DAMAGED -> "Restore a backup as described above. Keep the damaged files until the node runs again.";
             case NATIVE_LIBRARY -> NATIVE_LIBRARY;
             case MUSL -> MUSL;
             case CERTIFICATES -> CERTIFICATES;

@@ -2,6 +2,8 @@ package dev.corrosion.dns.server;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.dns.zone.Zone;
+import dev.corrosion.internal.EventLoopThreads;
+import dev.corrosion.internal.Threads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -12,7 +14,6 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -55,8 +56,17 @@ public final class DnsServer implements AutoCloseable {
             BooleanSupplier conclusive,
             DnsServerOptions options,
             ResponseCounts counts) {
+        return Threads.onOwnThread("corrosion-bind", () -> bind(zones, available, conclusive, options, counts));
+    }
+
+    private static DnsServer bind(
+            Supplier<Zone> zones,
+            BooleanSupplier available,
+            BooleanSupplier conclusive,
+            DnsServerOptions options,
+            ResponseCounts counts) {
         EventLoopGroup eventLoop = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("corrosion-dns", true), NioIoHandler.newFactory());
+                1, new EventLoopThreads("corrosion-dns", true), NioIoHandler.newFactory());
         Responder responder = new Responder(zones, available, conclusive, new SplittableRandom(), counts);
         Forwarder forwarder = new Forwarder(eventLoop, options.forward(), options.forwardTimeout(), counts);
         ServerBootstrap tcp = new ServerBootstrap()

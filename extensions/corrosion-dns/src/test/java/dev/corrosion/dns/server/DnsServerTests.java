@@ -19,6 +19,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.resolver.dns.DnsNameResolver;
 import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.netty.resolver.dns.SingletonDnsServerAddressStreamProvider;
+import io.netty.util.internal.InternalThreadLocalMap;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterAll;
@@ -218,5 +220,17 @@ class DnsServerTests {
         DnsServer server = opened(TestServers.start(catalogue.follower::zone, options));
         assertThat(client(server).ask("A", "example.com").code()).isEqualTo("Refused");
         assertThat(client(server).tcp("A", "example.com").get(0).code()).isEqualTo("Refused");
+    }
+
+    /** On a thread of a servlet container, it would keep the classes of a WAR after its end. */
+    @Test
+    void serverLeavesNoThreadLocalOfNetty() throws Exception {
+        FutureTask<InternalThreadLocalMap> left = new FutureTask<>(() -> {
+            start().close();
+            return InternalThreadLocalMap.getIfSet();
+        });
+        new Thread(left).start();
+
+        assertThat(left.get()).isNull();
     }
 }

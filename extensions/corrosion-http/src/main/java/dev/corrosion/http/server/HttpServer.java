@@ -2,6 +2,8 @@ package dev.corrosion.http.server;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.http.HttpApi;
+import dev.corrosion.internal.EventLoopThreads;
+import dev.corrosion.internal.Threads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -10,7 +12,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -50,6 +51,10 @@ public final class HttpServer implements AutoCloseable {
      *     certificate
      */
     public static HttpServer start(HttpApi api, HttpServerOptions options) {
+        return Threads.onOwnThread("corrosion-bind", () -> bind(api, options));
+    }
+
+    private static HttpServer bind(HttpApi api, HttpServerOptions options) {
         InetAddress address = resolve(options.host());
         if (!address.isLoopbackAddress() && !api.requiresToken() && !options.requiresCertificate()) {
             throw new CorrosionException(
@@ -59,7 +64,7 @@ public final class HttpServer implements AutoCloseable {
         }
         EventLoopGroup threads = new MultiThreadIoEventLoopGroup(
                 Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors()),
-                new DefaultThreadFactory("corrosion-http-io"),
+                new EventLoopThreads("corrosion-http-io", false),
                 NioIoHandler.newFactory());
         Connections connections = new Connections(api, options);
         ChannelFuture bound = new ServerBootstrap()

@@ -9,11 +9,13 @@ import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.AccessToken.Scope;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
+import io.netty.util.internal.InternalThreadLocalMap;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -195,5 +197,17 @@ class AccessTests {
         assertThatThrownBy(() -> new AccessToken("short", "abc", Set.of(Scope.READ), Set.of()))
                 .hasMessageContaining("at least 16");
         assertThat(OPTIONS.toString()).contains("limited").doesNotContain(LIMITED);
+    }
+
+    /** On a thread of a servlet container, it would keep the classes of a WAR after its end. */
+    @Test
+    void serverLeavesNoThreadLocalOfNetty() throws Exception {
+        FutureTask<InternalThreadLocalMap> left = new FutureTask<>(() -> {
+            HttpServer.start(node.api, HttpServerOptions.of("127.0.0.1", 0)).close();
+            return InternalThreadLocalMap.getIfSet();
+        });
+        new Thread(left).start();
+
+        assertThat(left.get()).isNull();
     }
 }

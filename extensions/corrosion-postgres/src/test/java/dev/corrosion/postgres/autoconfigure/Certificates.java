@@ -1,12 +1,12 @@
 package dev.corrosion.postgres.autoconfigure;
 
+import dev.corrosion.internal.FileMode;
 import dev.corrosion.tls.Tls;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.util.Base64;
 
@@ -55,8 +55,8 @@ final class Certificates {
     /** Returns the key in the format that the JDBC driver reads. */
     Path binaryKey(String owner) throws IOException {
         String pem = Files.readString(key(owner)).replaceAll("-----[^-]+-----|\\s", "");
-        Path file = Files.write(
-                directory.resolve(owner + ".pk8"), Base64.getDecoder().decode(pem));
-        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        Path file = directory.resolve(owner + ".pk8");
+        FileMode.createPrivate(file);
+        return Files.write(file, Base64.getDecoder().decode(pem));
     }
 }

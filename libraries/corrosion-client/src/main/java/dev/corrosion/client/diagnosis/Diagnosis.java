@@ -74,7 +74,7 @@ public final class Diagnosis {
                 .forEach(text -> all.add(Finding.warning(Subject.NODE, text)));
         membersDown(status).ifPresent(all::add);
         if (status.unavailable().isEmpty()) {
-            if (status.missingVersions() > 0) {
+            if (status.missingVersions() > status.lostVersions()) {
                 all.add(Finding.warning(
                         Subject.NODE, "The node has not received all changes yet, so its answers may be out of date."));
             }

@@ -39,6 +39,9 @@ public final class ReadAccess {
             "SELECT name, type, \"notnull\", pk, hidden FROM pragma_table_xinfo(?) ORDER BY cid",
             "SELECT name, type, \"notnull\", pk FROM pragma_table_info(?) ORDER BY cid");
 
+    /** Query by which the command line asks for the packed keys of the rows that one table hides. */
+    public static final String HIDDEN_KEYS = "SELECT pk FROM __corrosion_hidden WHERE tbl = ? COLLATE NOCASE";
+
     private final Corrosion corrosion;
     private final DataSource database;
 
@@ -74,9 +77,13 @@ public final class ReadAccess {
         }
     }
 
-    /** Like {@link #require}, but a client may also ask for the columns of a table that it may read or write. */
+    /** Like {@link #require}, but a client may also ask for the columns of a table that it may read or write, and the hidden keys of one that it may read. */
     public void requireRowsOrColumns(Caller caller, Statement query) {
-        if (COLUMN_QUERIES.contains(query.sql())
+        boolean hiddenKeys = query.sql().equals(HIDDEN_KEYS);
+        if (hiddenKeys) {
+            caller.require(Scope.READ);
+        }
+        if ((hiddenKeys || COLUMN_QUERIES.contains(query.sql()))
                 && !caller.scopes().isEmpty()
                 && query.named().isEmpty()
                 && query.parameters().size() == 1

@@ -3,6 +3,7 @@ package dev.corrosion.cli.backup;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.BackupChecksum;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.store.DatabaseLock;
 import java.io.IOException;
@@ -111,12 +112,13 @@ final class DatabaseRestore {
                 for (Path old : unfinished) {
                     Files.move(old, aside.resolve(old.getFileName()));
                 }
+                Directories.flush(aside);
                 notes.println("The files of a start that did not get the data were moved to " + aside);
             }
             if (!target.isGlobal()) {
                 Files.deleteIfExists(marker()); // the node would wait for other holders
             }
-            Files.move(partial, file);
+            Directories.move(partial, file);
         } finally {
             Files.deleteIfExists(partial);
         }
@@ -139,6 +141,7 @@ final class DatabaseRestore {
                     Files.createDirectory(next);
                 }
                 give(next);
+                Directories.flushAbove(next);
             }
         }
     }

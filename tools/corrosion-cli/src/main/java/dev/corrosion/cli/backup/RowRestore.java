@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
+import dev.corrosion.cli.data.HiddenKeys;
 import dev.corrosion.cli.data.TableShape;
 import dev.corrosion.cli.data.TableShape.Column;
 import dev.corrosion.cli.support.Cells;
@@ -13,6 +14,7 @@ import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.SqlErrors;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -40,6 +43,9 @@ final class RowRestore {
 
     private static final String TRIGGERS = "SELECT name FROM sqlite_schema WHERE type = 'trigger'"
             + " AND tbl_name = ? COLLATE NOCASE AND name NOT GLOB '__corrosion*'";
+
+    private static final String DEFINITION =
+            "SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ? COLLATE NOCASE";
 
     private final CorrosionClient client;
     private final Path backup;
@@ -125,14 +131,27 @@ final class RowRestore {
             List<Column> columns = sharedColumns(saved);
             Consumer<Consumer<List<Saved>>> source = receiver -> read(connection, saved, columns, condition, receiver);
             if (dryRun) {
-                preview(columns, source);
+                Set<ByteBuffer> hidden =
+                        HiddenKeys.of(client, table.name()).toStream().collect(Collectors.toSet());
+                try (TrialTable trial = new TrialTable(table, hidden)) {
+                    if (querySchema(Statement.of(DEFINITION, table.name())).stream()
+                            .noneMatch(row -> trial.create(Cells.csv(row.get(0))))) {
+                        output.note("The constraints of " + table.name()
+                                + " cannot be checked here, so the node may refuse some of these rows");
+                    }
+                    preview(columns, source, trial);
+                }
             } else {
                 writeAll(source);
                 output.printForPrograms(List.of("table", "restored", "refused"), table.name(), restored, refused);
             }
         });
         remarks.forEach((remark, rows) -> output.note(rows(rows) + ": " + remark));
-        if (refused > 0) {
+        if (refused > 0 && dryRun) {
+            output.note(count() + " would be restored, and " + refused
+                    + " refused. Restore these on a node whose table takes them");
+            return;
+        } else if (refused > 0) {
             throw new CorrosionException("the restore is incomplete: " + count() + " restored, and " + refused
                     + " refused, the first with " + firstRefusal + ". Repeat the command on a node whose table takes"
                     + " these rows, or leave them out with --where; --dry-run lists them");
@@ -246,11 +265,18 @@ final class RowRestore {
         return present;
     }
 
-    private void preview(List<Column> columns, Consumer<Consumer<List<Saved>>> source) {
+    private void preview(List<Column> columns, Consumer<Consumer<List<Saved>>> source, TrialTable trial) {
         long shown = output.isForPeople() ? MAX_SHOWN : Long.MAX_VALUE;
         List<String> names = columns.stream().map(Column::name).toList();
         output.printResult(printer -> source.accept(rows -> {
             for (Saved row : rows) {
+                String refusal = trial.refusal(row.values());
+                if (refusal != null) {
+                    if (++refused <= shown) {
+                        output.note("Would be refused: " + describe(row, refusal));
+                    }
+                    continue;
+                }
                 count(row);
                 if (restored <= shown) {
                     printer.accept(Row.of(
@@ -345,12 +371,16 @@ final class RowRestore {
 
     private void refuse(Saved row, String reason) {
         if (refused++ == 0) {
-            firstRefusal = table.key().stream()
-                            .map(column -> column.name() + " = "
-                                    + Cells.text(row.values().get(column)))
-                            .collect(Collectors.joining(", "))
-                    + " (" + reason + ")";
+            firstRefusal = describe(row, reason);
         }
+    }
+
+    private String describe(Saved row, String reason) {
+        return table.key().stream()
+                        .map(column ->
+                                column.name() + " = " + Cells.text(row.values().get(column)))
+                        .collect(Collectors.joining(", "))
+                + " (" + reason + ")";
     }
 
     private void remark(String remark) {

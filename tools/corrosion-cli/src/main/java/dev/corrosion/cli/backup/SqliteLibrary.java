@@ -16,7 +16,7 @@ final class SqliteLibrary {
     private SqliteLibrary() {}
 
     /**
-     * To be called before the first connection. The driver deletes the library when the process ends.
+     * To be called before the first connection.
      *
      * @param database file whose directory is the last choice
      * @throws CorrosionException if there is no such directory

@@ -10,6 +10,7 @@ import dev.corrosion.client.CorrosionClient;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -45,7 +46,14 @@ public final class ExportCommand extends AgentCommand {
                             "Note: " + table
                                     + " was read in parts, since one query failed or was too large. Transactions that ran meanwhile may be included in part; 'corrosion backup' keeps one moment.");
         }
-        if (scan.count() == 0) {
+        long hidden =
+                Objects.requireNonNull(HiddenKeys.of(client, table).count().block());
+        if (hidden > 0) {
+            output.err()
+                    .println(
+                            "Note: the export lacks " + hidden + (hidden == 1 ? " row" : " rows") + " of " + table
+                                    + " that this node hides; 'corrosion status' says why. Export on a node that shows all rows, or use 'corrosion backup', which keeps them.");
+        } else if (scan.count() == 0) {
             output.err()
                     .println(
                             "Note: " + table

@@ -1,6 +1,7 @@
 package dev.corrosion.cli.template;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +78,7 @@ record RenderedFile(Path path) {
             if (needsReload) {
                 FileMode.createPrivate(reloadMark()); // first, so that no end of this process loses the reload
             }
-            Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Directories.move(temporary, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } finally {
             Files.deleteIfExists(temporary);
         }

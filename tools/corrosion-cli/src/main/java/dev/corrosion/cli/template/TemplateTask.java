@@ -2,6 +2,7 @@ package dev.corrosion.cli.template;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,12 +42,17 @@ public record TemplateTask(Path source, Path target, String command) {
      * @throws CorrosionException if the text has another form
      */
     public static TemplateTask parse(String text) {
-        String[] parts = text.split(":", 3);
+        String[] parts = split(text, File.separatorChar == '\\');
         if (parts.length < 2 || parts[0].isBlank() || parts[1].isBlank()) {
             throw new CorrosionException(
                     "'" + text + "' is not of the form TEMPLATE:TARGET or TEMPLATE:TARGET:COMMAND");
         }
         return new TemplateTask(Path.of(parts[0]), Path.of(parts[1]), parts.length > 2 ? parts[2] : "");
+    }
+
+    /** Splits at the first two colons, except those of drives, as in {@code C:\nginx.conf}. */
+    static String[] split(String text, boolean hasDrives) {
+        return text.split(hasDrives ? "(?<!^[A-Za-z]|:[A-Za-z]):|:(?![\\\\/])" : ":", 3);
     }
 
     /** Refuses a task that would overwrite its template, or what another template has written. */

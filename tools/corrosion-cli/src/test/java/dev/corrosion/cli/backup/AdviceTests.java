@@ -9,6 +9,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.cli.TestAgent.Result;
 import java.io.IOException;
@@ -28,8 +30,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * of it. It must end with a running node that has the row and takes writes.
  */
 @NullUnmarked
-@DisabledOnOs(OS.WINDOWS)
+@Needs({Capability.UNIX_FILES, Capability.SYMBOLIC_LINKS})
 @Tag("long")
 class AdviceTests {
 

@@ -20,6 +20,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,6 +61,26 @@ class BackupTests {
     private Result restore(String... options) {
         return agent.run(Stream.concat(Stream.of("restore", backup.toString()), Stream.of(options))
                 .toArray(String[]::new));
+    }
+
+    @Tag("long")
+    @Test
+    void flushesTheDirectoriesOfNewNames() throws IOException {
+        Path backups = Files.createDirectory(directory.resolve("backups"));
+        Path data = directory.resolve("data");
+        Path events = directory.resolve("events.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            assertThat(agent.run("backup", backups.resolve("new.db").toString()).status())
+                    .isZero();
+            assertThat(restore("--directory=" + data).status()).isZero();
+            recording.dump(events);
+        }
+
+        assertThat(RecordingFile.readAllEvents(events))
+                .extracting(event -> event.getString("path"))
+                .contains(backups.toString(), data.toString(), directory.toString());
     }
 
     @Test

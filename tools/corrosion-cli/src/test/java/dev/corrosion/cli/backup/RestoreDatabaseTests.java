@@ -4,6 +4,8 @@ import static dev.corrosion.cli.TestFiles.mode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.cli.TestAgent.Result;
 import dev.corrosion.cli.TestFiles;
@@ -18,15 +20,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A backup goes into the database that it is of, and into no other. */
 @NullUnmarked
-@DisabledOnOs(OS.WINDOWS)
+@Needs(Capability.UNIX_FILES)
 class RestoreDatabaseTests {
 
     private static final Map<String, Path> BACKUPS = new HashMap<>();
@@ -132,7 +132,7 @@ class RestoreDatabaseTests {
 
     @Test
     void givesAllFoldersToTheNamedOwner() throws IOException {
-        assumeTrue(TestFiles.isRoot());
+        assumeTrue(Capability.CHANGING_OWNERS.isPresent());
 
         restore("shop", "--directory=" + data, "--database=shop", "--owner=54321:54322");
 

@@ -5,6 +5,8 @@ import static dev.corrosion.cli.TestFiles.setMode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.cli.CorrosionCommand;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.cli.TestAgent.Result;
@@ -24,13 +26,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damaged backups, and the modes and owners of files. */
 @NullUnmarked
-@DisabledOnOs(OS.WINDOWS)
+@Needs({Capability.UNIX_FILES, Capability.SYMBOLIC_LINKS})
 class RestoreTests {
 
     private static final String COUNT = "SELECT count(*) FROM todo";
@@ -207,7 +207,7 @@ class RestoreTests {
 
     @Test
     void givesFilesOfRootToOwnerOfDirectory() throws IOException {
-        assumeTrue(TestFiles.isRoot());
+        assumeTrue(Capability.CHANGING_OWNERS.isPresent());
         TestFiles.setOwner(Files.createDirectory(data), 10001, 10002);
 
         restore("--directory=" + data.resolve("a/b"));
@@ -219,7 +219,7 @@ class RestoreTests {
 
     @Test
     void sharesFilesOfRootWithGroupOfVolume() throws IOException {
-        assumeTrue(TestFiles.isRoot());
+        assumeTrue(Capability.CHANGING_OWNERS.isPresent());
         TestFiles.setOwner(Files.createDirectory(data), 0, 10002);
         Files.setAttribute(data, "unix:mode", 02777); // as fsGroup leaves an emptyDir
 
@@ -237,7 +237,7 @@ class RestoreTests {
 
         Result result = restore("--directory=" + data, "--owner=54321:54322");
 
-        if (TestFiles.isRoot()) {
+        if (Capability.CHANGING_OWNERS.isPresent()) {
             assertThat(TestFiles.owner(data)).isEqualTo("54321:54322");
             assertThat(TestFiles.owner(data.resolve("corrosion.db"))).isEqualTo("54321:54322");
         } else {

@@ -1,0 +1,77 @@
+package dev.corrosion.crdt.replica;
+
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.replica.RowLookup.Cell;
+import dev.corrosion.crdt.replica.RowLookup.Found;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * A row that loses a value to a row that another node has raised (G5). That node has not seen it, since its snapshot was made before
+ * this row had reached the peer.
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record ReplacedRow(String table, byte[] pk, Found row) {
+
+    /** Returns the rows that these changes are going to replace. */
+    static List<ReplacedRow> find(Connection connection, ReplicatedTables catalog, List<Change> changes)
+            throws SQLException {
+        if (changes.stream().noneMatch(ReplacedRow::raises)) {
+            return List.of();
+        }
+        List<ReplacedRow> replaced = new ArrayList<>();
+        try (RowLookup lookup = new RowLookup(connection, List.copyOf(catalog.current()))) {
+            for (int i = 0; i < changes.size(); i++) {
+                Change sentinel = changes.get(i);
+                Found row = raises(sentinel) ? lookup.find(sentinel.table(), sentinel.pk()) : null;
+                if (row != null
+                        && row.lives()
+                        && row.cl() < sentinel.cl()
+                        && !isLaterLife(sentinel, row)
+                        && losesValue(row, sentinel, changes.subList(i + 1, changes.size()))) {
+                    replaced.add(new ReplacedRow(sentinel.table(), sentinel.pk(), row));
+                }
+            }
+        } catch (IllegalArgumentException e) {
+            return List.of(); // the merge refuses a malformed key (M15)
+        }
+        return replaced;
+    }
+
+    /** Only the timestamp of a raised row has several parts. */
+    private static boolean raises(Change change) {
+        return change.isSentinel() && change.cl() % 2 == 1 && change.ts().indexOf('/') >= 0;
+    }
+
+    /** Returns whether the other node had deleted the row and inserted it again, before either was raised. */
+    private static boolean isLaterLife(Change sentinel, Found row) {
+        String own = row.creation() == null ? "" : row.creation().ts();
+        return firstLength(sentinel.ts(), sentinel.cl()) > firstLength(own, row.cl());
+    }
+
+    private static long firstLength(String ts, long cl) {
+        String[] parts = ts.split("/", -1);
+        return parts.length > 1 && parts[1].matches("[0-9]{1,18}") ? Long.parseLong(parts[1]) : cl;
+    }
+
+    private static boolean losesValue(Found row, Change sentinel, List<Change> following) {
+        Map<String, Cell> lost = new HashMap<>(row.cells());
+        for (Change change : following) {
+            if (!change.table().equals(sentinel.table()) || !Arrays.equals(change.pk(), sentinel.pk())) {
+                break;
+            }
+            Cell cell = lost.get(change.cid());
+            if (cell != null
+                    && (change.colVersion() > cell.colVersion() || Objects.deepEquals(change.val(), cell.value()))) {
+                lost.remove(change.cid());
+            }
+        }
+        return !lost.isEmpty();
+    }
+}

@@ -1,0 +1,166 @@
+package dev.corrosion.node.snapshot;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.MergeException;
+import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.replica.DamagedRows;
+import dev.corrosion.crdt.replica.RowLookup;
+import dev.corrosion.crdt.replica.RowLookup.Cell;
+import dev.corrosion.crdt.replica.RowLookup.Found;
+import dev.corrosion.ledger.ActorVersions;
+import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.node.tombstones.TombstoneCollector;
+import dev.corrosion.store.WriteTask;
+import java.nio.ByteBuffer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Brings what only a damaged database has into the one that has replaced it, after that has caught up. The rows are decided as after a
+ * snapshot (G5), but are all recorded in a new version of this node: a part of their own version may be unreadable, while a node that
+ * is away has all of it. Used once, on the writer thread.
+ */
+public final class CarryOver implements WriteTask<CarryOver.Result> {
+
+    /**
+     * What was carried over.
+     *
+     * @param version in which the rows were recorded; 0 if there are none
+     * @param unreadable rows that had to be carried over and could not
+     * @param complete whether all records could be searched for such rows
+     */
+    public record Result(long version, long carried, long leftOut, long unreadable, boolean complete) {}
+
+    private record Key(String table, ByteBuffer pk) {}
+
+    private final Connection damaged;
+    private final NodeContext context;
+    private final TombstoneCollector tombstones;
+    private final LeftOutFiles leftOut;
+    private final Consumer<Result> committed;
+
+    /** Creates the task, which reports its result on the writer thread. */
+    public CarryOver(
+            Connection damaged,
+            NodeContext context,
+            TombstoneCollector tombstones,
+            LeftOutFiles leftOut,
+            Consumer<Result> committed) {
+        this.damaged = damaged;
+        this.context = context;
+        this.tombstones = tombstones;
+        this.leftOut = leftOut;
+        this.committed = committed;
+    }
+
+    @Override
+    public Result run(Connection connection) throws SQLException {
+        List<ReplicatedTable> tables = context.replica().tables();
+        TransferSide there =
+                new TransferSide(connection, tables, new TreeMap<>(context.committedVersions()), tombstones.horizon());
+        try (DamagedRows rows = new DamagedRows(damaged);
+                RowLookup present = new RowLookup(connection, tables);
+                LeftOutFile saved = leftOut.begin(connection, tables)) {
+            Transfer transfer = new Transfer(rows, there, present, saved);
+            // Write rules would refuse the whole version for one row of a table that this node may not write.
+            boolean allAuthors = context.options().writeRules().isEmpty();
+            ActorId owner = rows.owner();
+            rows.forEachKey(
+                    (actor, version) -> (allAuthors || actor.equals(owner))
+                            && !there.of(actor).contains(version),
+                    transfer::carry);
+            leftOut.keep(saved);
+            return new Result(transfer.version, transfer.carried, saved.rows(), transfer.unreadable, rows.isComplete());
+        }
+    }
+
+    @Override
+    public void committed(Result result) {
+        committed.accept(result);
+    }
+
+    private final class Transfer {
+
+        private final DamagedRows rows;
+        private final TransferSide there;
+        private final RowLookup present;
+        private final LeftOutFile saved;
+        private final RowTransferRule rule;
+
+        /** Whether the damaged database may have missed deletions. */
+        private final boolean behind;
+
+        private final Set<Key> visited = new HashSet<>();
+        private final Instant now = context.clock().instant();
+        private long version;
+        private long seq;
+        private long carried;
+        private long unreadable;
+
+        Transfer(DamagedRows rows, TransferSide there, RowLookup present, LeftOutFile saved) throws SQLException {
+            this.rows = rows;
+            this.there = there;
+            this.present = present;
+            this.saved = saved;
+            Map<ActorId, ActorVersions> holds = rows.holds();
+            // Without its ledger, it must be assumed to have had all rows that the cluster has ever had.
+            TransferSide here =
+                    new TransferSide(damaged, rows.tables(), holds == null ? there.holds() : holds, rows.horizon());
+            this.behind = holds == null || !there.horizon().isPassedBy(holds, here.horizon());
+            this.rule = new RowTransferRule(
+                    context.self(), here, there, context.options().tombstoneRetention(), false);
+        }
+
+        void carry(String table, byte[] pk) throws SQLException {
+            if (!visited.add(new Key(table, ByteBuffer.wrap(pk)))) {
+                return;
+            }
+            Found mine = rows.find(table, pk);
+            if (mine == null) {
+                unreadable++;
+                return;
+            }
+            Found theirs = present.find(table, pk);
+            long decision = behind ? rule.decide(table, mine, theirs) : RowTransferRule.UNCHANGED;
+            long cl = decision == RowTransferRule.UNCHANGED ? mine.cl() : decision;
+            if (decision != RowTransferRule.DROPPED && cl >= theirs.cl()) {
+                record(table, pk, cl, cl == theirs.cl() ? withoutKnownCells(mine) : mine, theirs);
+            }
+            if (behind && rule.isLost(mine, present.find(table, pk))) {
+                saved.add(table, pk, mine);
+            }
+        }
+
+        /** The cluster has intact values of these. */
+        private Found withoutKnownCells(Found row) {
+            Map<String, Cell> cells = new TreeMap<>(row.cells());
+            cells.values().removeIf(cell -> there.holds(cell.origin()));
+            return new Found(row.cl(), row.creation(), row.writers(), cells);
+        }
+
+        private void record(String table, byte[] pk, long cl, Found mine, Found theirs) throws SQLException {
+            if (rule.record(table, pk, cl, mine, theirs, 1, 0, now).isEmpty()) {
+                return;
+            }
+            if (version == 0) {
+                version = context.replica().recorder().takeVersion();
+            }
+            List<Change> changes = rule.record(table, pk, cl, mine, theirs, version, seq, now);
+            try {
+                context.replica().merges().mergeRows(there.connection(), changes);
+                seq += changes.size();
+                carried++;
+            } catch (MergeException e) {
+                unreadable++; // no intact database has such a row
+            }
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package dev.corrosion.spring.autoconfigure.startup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Statement;
+import dev.corrosion.spring.autoconfigure.EarlyDatabase;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.mock.env.MockEnvironment;
+
+/** The start of a node without members whose database is damaged. */
+class DamagedDatabaseTests {
+
+    @Test
+    void namesTheNewestBackup(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("data/corrosion.db");
+        CorrosionOptions options = CorrosionOptions.builder()
+                .database(file)
+                .host("127.0.0.1")
+                .port(0)
+                .build();
+        Corrosion.open(options).close();
+        Files.write(file, new byte[4096]);
+        Files.createFile(directory.resolve("corrosion-2027-03-01T03-00-00Z.db"));
+        Path newest = Files.createFile(directory.resolve("corrosion-2027-03-02T03-00-00Z.db"));
+
+        assertThat(EarlyDatabase.read(file, "config", Statement.of("SELECT 1"))).isEmpty();
+        FailureAnalysis analysis = new DamagedDatabaseAnalyzer(
+                        new MockEnvironment().withProperty("corrosion.backup.directory", directory.toString()))
+                .analyze(catchThrowable(() -> Corrosion.open(options)));
+
+        assertThat(Objects.requireNonNull(analysis).getAction())
+                .contains("corrosion restore " + newest + " --directory");
+    }
+}

@@ -1,0 +1,37 @@
+package dev.corrosion.internal;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.CopyOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes changes of names durable. A flushed file alone can lose its new name in a power failure. */
+public final class Directories {
+
+    private static final Logger log = LoggerFactory.getLogger(Directories.class);
+
+    private Directories() {}
+
+    /** Renames a file that was flushed, and flushes the directory of its new name. */
+    public static void move(Path file, Path target, CopyOption... options) throws IOException {
+        Files.move(file, target, options);
+        flushAbove(target);
+    }
+
+    /** Flushes the directory that contains a file or directory. */
+    public static void flushAbove(Path file) {
+        flush(file.toAbsolutePath().resolveSibling(""));
+    }
+
+    /** Flushes a directory, if the system can do that. Windows cannot. */
+    public static void flush(Path directory) {
+        try (FileChannel channel = FileChannel.open(directory)) {
+            channel.force(true);
+        } catch (IOException e) {
+            log.debug("Cannot flush the directory {}: {}", directory, e.toString());
+        }
+    }
+}

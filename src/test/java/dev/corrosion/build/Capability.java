@@ -1,0 +1,70 @@
+package dev.corrosion.build;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+
+/** Something that a test {@link Needs}, and that some machines lack. Each is tried, and not derived from the name of the system. */
+public enum Capability {
+
+    /** Files have Unix modes and numeric owners. Windows has neither. */
+    UNIX_FILES(file -> FileSystems.getDefault().supportedFileAttributeViews().contains("unix")),
+
+    /** Files have inodes, so they can be moved and deleted while they are open. Windows locks them instead. */
+    INODES(file -> Files.readAttributes(file, BasicFileAttributes.class).fileKey() != null),
+
+    /** This user may create symbolic links, which on Windows takes a privilege. */
+    SYMBOLIC_LINKS(file -> {
+        Files.delete(Files.createSymbolicLink(file.resolveSibling(file.getFileName() + ".link"), file));
+        return true;
+    }),
+
+    /** This user may give a file to another one, as root may. */
+    CHANGING_OWNERS(file -> {
+        Files.setAttribute(file, "unix:uid", (int) Files.getAttribute(file, "unix:uid") + 1);
+        return true;
+    }),
+
+    /** All of 127.0.0.0/8 belongs to this machine. macOS has only 127.0.0.1. */
+    LOOPBACK_NETWORK(file -> {
+        new ServerSocket(0, 1, InetAddress.getByAddress(new byte[] {127, 9, 9, 9})).close();
+        return true;
+    }),
+
+    /** A POSIX shell runs commands, among them {@code kill}. */
+    POSIX_SHELL(file -> Files.isExecutable(Path.of("/bin/sh"))),
+
+    /** {@code /proc} lists the threads of processes. */
+    PROC(file -> Files.isDirectory(Path.of("/proc/self/task"))),
+
+    /** {@code /dev/full} fails each write like a full disk. */
+    FULL_DEVICE(file -> Files.isWritable(Path.of("/dev/full")));
+
+    private interface Trial {
+        boolean succeedsWith(Path temporaryFile) throws IOException;
+    }
+
+    @SuppressWarnings("ImmutableEnumChecker") // the trials have no state
+    private final Trial trial;
+
+    Capability(Trial trial) {
+        this.trial = trial;
+    }
+
+    public boolean isPresent() {
+        try {
+            Path file = Files.createTempFile("capability", "");
+            try {
+                return trial.succeedsWith(file);
+            } finally {
+                Files.delete(file);
+            }
+        } catch (IOException | UnsupportedOperationException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package dev.corrosion.cli.data;
+
+import dev.corrosion.Statement;
+import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.internal.access.ReadAccess;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.stream.Stream;
+import reactor.core.publisher.Flux;
+
+/** The rows that a node stores but does not show, because they do not fit their table. */
+public final class HiddenKeys {
+
+    private HiddenKeys() {}
+
+    /** Returns their packed keys; none if the agent is of an earlier version that cannot tell them. */
+    public static Flux<ByteBuffer> of(CorrosionClient client, String table) {
+        return client.rows(Statement.of(ReadAccess.HIDDEN_KEYS, table))
+                .map(row -> ByteBuffer.wrap((byte[]) Objects.requireNonNull(row.get(0))))
+                .onErrorComplete(e -> Stream.of("no such table", "__corrosion_hidden")
+                        .anyMatch(String.valueOf(e.getMessage())::contains));
+    }
+}
