@@ -192,8 +192,14 @@ class DiagnosisTests {
 
     @Test
     void missingVersionIsReportedOnlyWhileItsAuthorIsAMember() {
-        start(CorrosionOptions.builder());
-        await().until(() -> node.status().activity().sync().synced());
+        try (Corrosion peer = Corrosion.open(CorrosionOptions.builder()
+                .database(directory.resolve("peer.db"))
+                .port(0)
+                .build())) {
+            start(CorrosionOptions.builder()
+                    .bootstrap(List.of("127.0.0.1:" + peer.status().address().getPort())));
+            await().until(() -> node.status().activity().sync().synced());
+        }
         Member author = new Member(
                 new ActorId(new UUID(1, 2)), "web-2", node.status().address(), Member.State.DOWN, 1, Instant.EPOCH);
         Map<ActorId, NodeStatus.Versions> gap =

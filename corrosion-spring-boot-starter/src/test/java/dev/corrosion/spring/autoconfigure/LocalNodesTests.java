@@ -3,15 +3,14 @@ package dev.corrosion.spring.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.Statement;
+import dev.corrosion.build.Capability;
 import dev.corrosion.build.ForeignProcess;
-import dev.corrosion.internal.FileMode;
+import dev.corrosion.build.Needs;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.NodeProvider;
 import java.io.IOException;
@@ -109,6 +108,7 @@ class LocalNodesTests {
     }
 
     @Test
+    @Needs(Capability.CHANGING_OWNERS)
     void refusesADirectoryOfAnotherUser() throws IOException {
         giveAway(Files.createDirectory(directory.resolve("nodes")));
 
@@ -117,6 +117,7 @@ class LocalNodesTests {
     }
 
     @Test
+    @Needs({Capability.CHANGING_OWNERS, Capability.SYMBOLIC_LINKS})
     void followsALinkOnlyIfItAndItsTargetBelongToThisUser() throws IOException {
         Path target = Files.createDirectory(directory.resolve("target"));
         Path link = Files.createSymbolicLink(directory.resolve("nodes"), target);
@@ -131,8 +132,8 @@ class LocalNodesTests {
     }
 
     @Test
+    @Needs(Capability.CHANGING_OWNERS)
     void keepsOthersOutOfItsDirectoryAndIgnoresWhatTheyHaveLeft() throws IOException {
-        assumeTrue(FileMode.isSupported(directory));
         Path nodes = Files.createDirectory(directory.resolve("nodes"));
         Files.setPosixFilePermissions(nodes, PosixFilePermissions.fromString("rwxrwxrwx"));
         try (LocalNodes a = registry("", "a");
@@ -150,6 +151,7 @@ class LocalNodesTests {
     }
 
     @Test
+    @Needs(Capability.CHANGING_OWNERS)
     void leavesADirectoryThatAnotherUserHasCreatedAnew() throws IOException {
         try (LocalNodes a = registry("", "a")) {
             a.register(ADDRESS);
@@ -161,16 +163,10 @@ class LocalNodesTests {
         }
     }
 
-    /** Skips the rest of the test unless it runs as root. */
-    private static Path giveAway(Path file) {
-        try {
-            Files.getFileAttributeView(file, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                    .setOwner(
-                            file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
-            return file;
-        } catch (IOException e) {
-            return abort("cannot change the owner of a file: " + e);
-        }
+    private static Path giveAway(Path file) throws IOException {
+        Files.getFileAttributeView(file, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                .setOwner(file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
+        return file;
     }
 
     @Test

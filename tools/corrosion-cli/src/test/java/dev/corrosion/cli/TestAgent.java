@@ -119,7 +119,9 @@ public final class TestAgent implements AutoCloseable {
         CommandLine line = CorrosionCommand.create();
         line.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
         int status = line.execute(arguments);
-        return new Result(status, withLineFeeds(out), withLineFeeds(err));
+        // CSV ends its lines with CRLF on every system.
+        boolean csv = List.of(arguments).contains("--csv");
+        return new Result(status, csv ? out.toString() : withLineFeeds(out), withLineFeeds(err));
     }
 
     private static String withLineFeeds(StringWriter text) {
