@@ -248,6 +248,9 @@ final class SqliteDatabase implements Database {
 
     /** Moves the content of the WAL into the file on the thread of another connection, while writes continue. */
     private void checkpoint(Connection connection) throws SQLException {
+        if (writerFailure().isPresent()) {
+            return; // the files may be damaged, and stay as they are
+        }
         files.checkpointing(true);
         try (Statement statement = connection.createStatement()) {
             statement.execute("PRAGMA wal_checkpoint(PASSIVE)");

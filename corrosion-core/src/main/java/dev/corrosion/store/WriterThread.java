@@ -137,9 +137,13 @@ final class WriterThread implements AutoCloseable {
         List<PendingWrite<?>> left = new ArrayList<>(commits.unreported());
         left.addAll(queue.end(() -> ended(cause)));
         left.forEach(write -> write.fail(ended(cause)));
-        log.error(
-                "The writer thread of the database failed; nothing can be written until the node is restarted", cause);
+        log.error("The writer thread of the database failed; {}", consequence(cause), cause);
         damageSigns.report(cause);
+    }
+
+    /** A restart is no remedy for damage: a node either heals by itself, or does not start again. */
+    private static String consequence(Throwable cause) {
+        return "nothing can be written" + (SqlErrors.isDamaged(cause) ? "" : " until the node is restarted");
     }
 
     private static DatabaseClosedException ended(Throwable cause) {
@@ -147,16 +151,13 @@ final class WriterThread implements AutoCloseable {
         if (cause instanceof SQLException e && SqlErrors.isFatal(e)) {
             why = SqlErrors.explain(e);
         } else if (cause instanceof FileLostException) {
-            return new DatabaseClosedException(
-                    "nothing can be written until the node is restarted: " + cause.getMessage(), cause);
+            return new DatabaseClosedException(consequence(cause) + ": " + cause.getMessage(), cause);
         } else if (cause instanceof IOException) {
             why = "the WAL could not be flushed: " + cause + SqlErrors.DISK_FAILED;
         } else {
             why = cause.getClass().getName();
         }
-        return new DatabaseClosedException(
-                "nothing can be written until the node is restarted, since the writer" + " thread failed: " + why,
-                cause);
+        return new DatabaseClosedException(consequence(cause) + ", since the writer thread failed: " + why, cause);
     }
 
     private void finish() {

@@ -85,6 +85,10 @@ public final class SyncStateMachine {
 
     /** From any phase, the node goes to the first one whose condition holds. */
     private final List<Transition> transitions = List.of(
+            new Transition(
+                    Phase.JOINING,
+                    this::isCopyingToHeal,
+                    () -> "the database was damaged, and this node heals from a member: " + joiningActivity()),
             new Transition(Phase.JOINING, () -> isJoining() && repair().isPresent(), () -> repair().orElse("")),
             new Transition(Phase.PREPARING, () -> healing.isPresent(), () -> repair().orElse("")),
             new Transition(Phase.UNWRITABLE, () -> damage.isPresent(), () -> damage.orElse("")),
@@ -225,6 +229,10 @@ public final class SyncStateMachine {
 
     private Optional<String> repair() {
         return damage.or(() -> healing);
+    }
+
+    private boolean isCopyingToHeal() {
+        return isJoining() && healing.isPresent() && damage.isEmpty() && initial.isCopying();
     }
 
     private boolean isJoining() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.build.Capability;
@@ -59,6 +60,12 @@ class DamageTest {
             await().until(due::isDone);
             await().until(() -> damaged.syncState().stopsRollout());
             assertThat(damaged.status().problems()).singleElement().asString().contains("is damaged");
+            await().untilAsserted(() -> assertThatThrownBy(() -> TestCluster.add(damaged, "new"))
+                    .hasMessageContaining("The database file is damaged")
+                    .hasMessageNotContaining("restarted"));
+            assertThatThrownBy(() -> damaged.backup(directory.resolve("backup.db")))
+                    .isInstanceOf(CorrosionException.class)
+                    .hasMessageContainingAll("no backup was written", "damaged");
             cluster.stop(damaged);
             Corrosion healed = cluster.start("b");
 

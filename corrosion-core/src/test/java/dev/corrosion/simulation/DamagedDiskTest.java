@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -74,7 +75,7 @@ class DamagedDiskTest {
         a.start();
         world.run(Duration.ofSeconds(40));
         assertThat(state().isReady()).isFalse();
-        assertThat(problems()).contains("damaged", "corrosion restore");
+        assertThat(problems()).contains("damaged", "Start the members", "corrosion restore");
         a.crash(0);
         a.start();
         assertThat(state().isReady()).isFalse();
@@ -103,7 +104,27 @@ class DamagedDiskTest {
                 .size();
         assertThat(kept).isBetween(200, 299);
         cluster.assertEverywhere(COUNT, "[" + kept + "]");
-        assertThat(warnings()).contains("are lost (rows: " + (300 - kept) + ")");
+        assertThat(warnings()).contains("are lost (rows: " + (300 - kept) + ")", "before you delete");
+    }
+
+    @Test
+    void advisesNoRestoreWhileItHeals() throws SQLException {
+        fillBoth();
+        cluster.stop(a);
+        DiskDamage.zeroLeaf(a.file(), "t");
+        List<String> reasons = new ArrayList<>();
+
+        a.start();
+        for (int step = 0; step < 10_000 && !state().isReady(); step++) {
+            world.run(Duration.ofMillis(1));
+            reasons.add(state().reason());
+        }
+
+        assertThat(reasons)
+                .filteredOn(reason -> reason.contains("is fetching") || reason.contains("is carrying over"))
+                .anyMatch(reason -> reason.contains("is fetching"))
+                .anyMatch(reason -> reason.contains("is carrying over"))
+                .allMatch(reason -> reason.contains("was damaged") && !reason.contains("restore"));
     }
 
     @Test

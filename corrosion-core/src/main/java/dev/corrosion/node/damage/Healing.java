@@ -57,7 +57,8 @@ public final class Healing implements AutoCloseable {
 
     /** Returns why a node that begins to heal is not ready. */
     public static String reason(Path database) {
-        return "the database was damaged, and this node heals from a member that has the data. If there is none, stop the node. "
+        return "the database was damaged, and this node waits for a member that has the data. Start the members that are stopped."
+                + " If all are lost or damaged, stop this node. "
                 + StartCheck.restoreAdvice(database);
     }
 
@@ -99,6 +100,11 @@ public final class Healing implements AutoCloseable {
 
     private void awaitData() {
         if (antiEntropy.progress().state().synced()) {
+            antiEntropy
+                    .progress()
+                    .healing(
+                            Optional.of(
+                                    "the database was damaged, and this node has the data again. It is carrying over its last writes"));
             step(this::carryOverNext);
         } else {
             context.loop().schedule(POLL, this::awaitData);
@@ -130,7 +136,7 @@ public final class Healing implements AutoCloseable {
                         "the database was damaged, and this node has the data again, but has failed to carry over its last writes. It"
                                 + " tries again every few seconds; to go on without them, move the directories "
                                 + context.database().file() + "-damaged-* away: " + failure));
-        context.loop().schedule(RETRY, this::awaitData);
+        context.loop().schedule(RETRY, () -> step(this::carryOverNext));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
@@ -175,7 +181,10 @@ public final class Healing implements AutoCloseable {
             lost = "Not all records were readable, so writes that no other node had may be lost";
         }
         return "The node has healed from its peers, and has carried over what only it had (rows: " + result.carried()
-                + "). " + lost;
+                + "). " + lost
+                + (result.unreadable() > 0 || !result.complete()
+                        ? ". Their values may still be readable with sqlite3, so look for them before you delete the files"
+                        : "");
     }
 
     @Override

@@ -295,6 +295,20 @@ class CorrosionAutoConfigurationTests {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"corrosion.cluster.bootstrap", "corrosion.cluster.advertised-host"})
+    void namesThePropertyOfAnInvalidAddress(String property) {
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(CorrosionAutoConfiguration.class))
+                .withPropertyValues("corrosion.cluster.port=0", "corrosion.node.data-directory=" + directory)
+                .withPropertyValues(property + "=127.0.0.1:99999")
+                .run(context -> {
+                    FailureAnalysis analysis = new CorrosionFailureAnalyzer().analyze(context.getStartupFailure());
+                    assertThat(analysis.getAction()).isEqualTo("Correct the property named above.");
+                    assertThat(analysis.getDescription()).contains(property, "1 to 65535");
+                });
+    }
+
     @Test
     void beansCanProvideSeedNodesAndOptions() {
         new ApplicationContextRunner()

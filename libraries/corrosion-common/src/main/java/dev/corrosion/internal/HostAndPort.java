@@ -40,9 +40,11 @@ public record HostAndPort(String host, OptionalInt port) {
                 return new HostAndPort(host, OptionalInt.of(port));
             }
         }
-        throw new CorrosionException("the address '" + text + "' in " + property
-                + " is invalid: write host:port, host, or [ipv6-address]:port"
-                + (text.contains("://") ? ". Nodes talk over UDP, so their address has no scheme" : ""));
+        throw new OpeningException(
+                OpeningException.Reason.INVALID_ADDRESS,
+                "the address '" + text + "' in " + property
+                        + " is invalid: write host:port, host, or [ipv6-address]:port, with a port from 1 to 65535"
+                        + (text.contains("://") ? ". Nodes talk over UDP, so their address has no scheme" : ""));
     }
 
     /** Reads {@code corrosion.cluster.advertised-host}. */

@@ -9,6 +9,7 @@ public final class OpeningException extends CorrosionException {
 
     /** What has to be corrected. */
     public enum Reason {
+        INVALID_ADDRESS,
         NO_ADDRESS_IN_NETWORK,
         DATABASE_IN_USE,
         DAMAGED,

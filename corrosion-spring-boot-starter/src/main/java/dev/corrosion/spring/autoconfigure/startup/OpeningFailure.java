@@ -53,6 +53,7 @@ final class OpeningFailure {
 
     private static String action(Reason reason) {
         return switch (reason) {
+            case INVALID_ADDRESS -> "Correct the property named above.";
             case NO_ADDRESS_IN_NETWORK ->
                 "Correct corrosion.cluster.network, or set corrosion.cluster.host on this machine.";
             case DATABASE_IN_USE ->

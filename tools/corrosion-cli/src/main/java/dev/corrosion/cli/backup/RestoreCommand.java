@@ -143,7 +143,8 @@ public final class RestoreCommand implements Callable<Integer> {
             restore.run(output.err());
             note("Restored to " + file + ". Start this node first, then the "
                     + (target.isGlobal()
-                            ? "others with empty data directories, in which only the folder databases may stay. Instances that were registered through"
+                            ? "others with empty data directories, in which only the folder databases may stay. A damaged node keeps its directory,"
+                                    + " and heals from this one. Instances that were registered through"
                                     + " Consul's API must be registered again"
                             : "other holders of " + target.database()));
             if (whole.owner == null && FileMode.isSupported(file)) {

@@ -86,7 +86,7 @@ class AdviceTests {
         return Stream.of(
                 new Case("damaged, with a peer", MOVE_AWAY, overwriteHeader, t -> t.moveAway()
                         .joinPeer()),
-                new Case("damaged, alone", "restore a backup", overwriteHeader, t -> t.moveAway()
+                new Case("damaged, alone", "restore the newest backup", overwriteHeader, t -> t.moveAway()
                         .restores()),
                 new Case("table dropped, with a peer", MOVE_AWAY, dropTable, t -> t.moveAway()
                         .joinPeer()),

@@ -144,7 +144,8 @@ class BackupTests {
         assertThat(restore("--directory=" + directory.resolve("first")).err())
                 .contains("there is already " + agent.database, "Move the files");
 
-        assertThat(restore("--directory=" + restored).err()).contains("Start this node first");
+        assertThat(restore("--directory=" + restored).err())
+                .contains("Start this node first", "A damaged node keeps its directory");
         try (Corrosion first = open(restored, List.of());
                 Corrosion empty = open(directory.resolve("third"), List.of("127.0.0.1:" + port(first)))) {
             await().until(() -> count(empty) == 2);
