@@ -10,6 +10,7 @@ import dev.corrosion.Statement;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,17 +56,25 @@ class ReloadedSubscriptionTest {
         await().untilAsserted(() -> assertThat(latest.get()).isEqualTo(List.of(ids)));
     }
 
+    private static String withLimit(long limit) {
+        return TABLES.replace("n INTEGER", "n INTEGER CHECK (n <= " + limit + ")");
+    }
+
+    /** A subscription that hears of a reload before its commit misses the row only if it is faster, so there are many reloads. */
     @Test
     void getsRowThatWasHidden() {
         Corrosion wide = start("wide", TABLES);
-        Corrosion narrow = start("narrow", TABLES.replace("n INTEGER", "n INTEGER CHECK (n < 10)"));
-        wide.write(Statement.of("INSERT INTO t VALUES (1, 1), (2, 20)"));
+        Corrosion narrow = start("narrow", withLimit(1));
+        wide.write(Statement.of("WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM c WHERE i < 20)"
+                + " INSERT INTO t SELECT i, i FROM c"));
         AtomicReference<Object> ids = follow(narrow, "SELECT id FROM t");
         awaitRows(ids, 1L);
 
-        reload(narrow, TABLES);
+        for (long limit = 2; limit <= 20; limit++) {
+            reload(narrow, withLimit(limit));
 
-        awaitRows(ids, 1L, 2L);
+            awaitRows(ids, LongStream.rangeClosed(1, limit).boxed().toArray(Long[]::new));
+        }
     }
 
     @ParameterizedTest
