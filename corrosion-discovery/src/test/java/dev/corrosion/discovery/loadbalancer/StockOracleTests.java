@@ -190,6 +190,7 @@ class StockOracleTests {
     }
 
     private static Result run(Script script, String service, ScriptedClients clients) throws IOException {
+        Thread.currentThread().setName(script.toString()); // for thread dumps
         List<RecordingInstance> instances = new ArrayList<>();
         try {
             for (int i = 0; i < script.instances(); i++) {
@@ -235,6 +236,10 @@ class StockOracleTests {
     private static HttpHeaders headers(Script script, String service, int call) {
         HttpHeaders headers = new HttpHeaders();
         headers.set(RecordingInstance.CALL, String.valueOf(call));
+        if (script.fault() == Fault.RESET_IN_ANSWER && script.client() == Client.GATEWAY) {
+            // The reactive gateway can pass on an incomplete answer and keep the connection, so a call would wait for its timeout.
+            headers.setConnection("close");
+        }
         if (script.fault() == Fault.DEAD_HOST_OF_INTERCEPTOR && script.isMarked(call)) {
             headers.set(ScriptedClients.AUDIT, "true");
         }
