@@ -237,7 +237,8 @@ class StockOracleTests {
         HttpHeaders headers = new HttpHeaders();
         headers.set(RecordingInstance.CALL, String.valueOf(call));
         if (script.fault() == Fault.RESET_IN_ANSWER && script.client() == Client.GATEWAY) {
-            // The reactive gateway can pass on an incomplete answer and keep the connection, so a call would wait for its timeout.
+            // The reactive gateway can pass on an incomplete answer and keep the connection, so a call would wait for
+            // its timeout.
             headers.setConnection("close");
         }
         if (script.fault() == Fault.DEAD_HOST_OF_INTERCEPTOR && script.isMarked(call)) {
