@@ -13,6 +13,7 @@ import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.TableUpdate;
+import dev.corrosion.internal.QuietWorker;
 import dev.corrosion.internal.ResultHandover;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.memory.Heap;
@@ -189,8 +190,11 @@ public final class Subscriptions implements AutoCloseable {
     }
 
     private <E> Flux<E> deliver(Flux<E> events) {
-        return Flux.deferContextual(context ->
-                events.publishOn(context.<Scheduler>getOrEmpty(Scheduler.class).orElse(subscribers), PREFETCH));
+        return Flux.deferContextual(context -> events.publishOn(
+                context.<Scheduler>getOrEmpty(Scheduler.class)
+                        .map(QuietWorker::from)
+                        .orElse(subscribers),
+                PREFETCH));
     }
 
     /** See {@link dev.corrosion.Corrosion#live}. */

@@ -58,7 +58,7 @@ final class PoolScheduler implements Scheduler, Scheduler.Worker {
 
     @Override
     public Worker createWorker() {
-        return new PoolScheduler(pool.serial());
+        return new QuietWorker(new PoolScheduler(pool.serial()));
     }
 
     @Override

@@ -127,7 +127,7 @@ class PoolTest {
 
         assertThat(interrupted.await(2, MINUTES)).isTrue();
         assertThat(later.isDisposed()).isTrue();
-        assertThatThrownBy(() -> blocked.schedule(() -> {})).isInstanceOf(RejectedExecutionException.class);
+        assertThat(blocked.schedule(() -> {}).isDisposed()).isTrue();
     }
 
     @Test
