@@ -21,10 +21,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Broadcasts versions along trees that every node computes from its view of the members: the origin sends to a few
- * relays of each region, and these forward within their region. Nothing is learned or negotiated. Lost messages are
- * detected with digests: relays of a region inform each other at once, relays inform those of one other region, and
- * every node informs a few neighbours shortly after new versions; nodes request what they lack. Anything older than the
+ * Broadcasts versions along trees that every node computes from its view of the members. A version spreads in the
+ * region of its origin, crosses the bridges to the other regions, and spreads there. Nothing is learned or negotiated. Lost messages are
+ * detected with digests: every node informs a few neighbours shortly after new versions, and they request what they lack. Anything older than the
  * window of remembered versions is left to anti-entropy. Small clusters use no trees: the origin sends to everybody.
  *
  * <p>For a version that is too large to be pushed, only the head is broadcast. A node forwards a head once it has
@@ -60,23 +59,21 @@ public final class Broadcast {
     private final Map<VersionId, Long> heads = new LinkedHashMap<>();
     private final DigestSender digests;
     private List<BroadcastEffect> effects = new ArrayList<>();
-    private Topology topology;
-    private String region = "";
-    private @Nullable List<BroadcastPeer> ownTargets;
+    private Routes routes;
     private long headsAt = MissingVersions.NEVER;
     private long armed = MissingVersions.NEVER;
     private boolean flushing;
     private long duplicates;
     private long refused;
 
-    public Broadcast(ActorId self, BroadcastOptions options, AppliedVersions holdings, RandomGenerator random) {
+    public Broadcast(ActorId self, BroadcastOptions options, AppliedVersions holdings) {
         this.self = self;
         this.options = options;
         this.holdings = holdings;
         this.recent = new RecentVersions(options.recentVersions(), options.recentBytes());
         this.outbox = new SendQueues(options);
-        this.digests = new DigestSender(self, options, random);
-        this.topology = Topology.empty(options);
+        this.digests = new DigestSender(options);
+        this.routes = Topology.empty(options).routesOf(self);
     }
 
     /** Returns the number of versions received more than once. */
@@ -119,9 +116,7 @@ public final class Broadcast {
         } else if (event instanceof BroadcastEvent.CommittedLarge large) {
             committed(new OutgoingVersion(new VersionId(self, large.version())), now);
         } else if (event instanceof BroadcastEvent.ViewChanged changed) {
-            topology = changed.topology();
-            region = changed.region();
-            ownTargets = null;
+            routes = changed.routes();
         } else if (event instanceof BroadcastEvent.ContentReplaced) {
             recent.clear();
             outbox.clear();
@@ -140,10 +135,7 @@ public final class Broadcast {
 
     private void committed(OutgoingVersion item, long now) {
         recent.add(item);
-        if (ownTargets == null) {
-            ownTargets = topology.targets(self, region);
-        }
-        ownTargets.forEach(place -> outbox.own(place.address(), item));
+        routes.targets(self).forEach(place -> outbox.own(place.address(), item));
         tell(item.id(), now);
     }
 
@@ -176,10 +168,10 @@ public final class Broadcast {
             }
             OutgoingVersion item = new OutgoingVersion(id, part);
             // Without trees, peers request a version from its origin.
-            recent.add(topology.isDirect() ? new OutgoingVersion(id) : item);
+            recent.add(routes.isDirect() ? new OutgoingVersion(id) : item);
             missing.arrived(id);
             fresh.add(part);
-            spread(item, now);
+            spread(item, from, now);
         }
         if (!fresh.isEmpty()) {
             effects.add(new Deliver(from, fresh.size() == changes.parts().size() ? changes : new Changes(fresh)));
@@ -208,60 +200,26 @@ public final class Broadcast {
     }
 
     /** Forwards a version and announces it. */
-    private void spread(OutgoingVersion item, long now) {
+    private void spread(OutgoingVersion item, ActorId from, long now) {
         ActorId origin = item.id().actor();
-        for (BroadcastPeer child : topology.children(self, region, Topology.treeOf(origin))) {
-            if (!child.id().equals(origin)) {
-                outbox.relay(child.address(), item);
+        for (BroadcastPeer peer : routes.targets(origin)) { if (!peer.id().equals(origin) && !peer.id().equals(from)) { outbox.relay(peer.address(), item);
             }
         }
         tell(item.id(), now);
     }
 
     private void tell(VersionId id, long now) {
-        if (topology.isDirect()) {
-            return;
-        }
-        digests.add(id, now);
-        int tree = Topology.treeOf(id.actor());
-        Region own = topology.region(region);
-        int rank = own == null ? -1 : rank(own.relays(tree), self);
-        if (own != null && rank >= 0 && !id.actor().equals(self)) {
-            for (BroadcastPeer relay : own.relays(tree)) {
-                if (!relay.id().equals(self)) {
-                    outbox.have(relay.address(), List.of(id));
-                }
-            }
-            Region watched = topology.watched(region, tree);
-            if (watched != null) {
-                List<BroadcastPeer> relays = watched.relays(tree);
-                outbox.have(relays.get(rank % relays.size()).address(), List.of(id));
-            }
-        }
-    }
-
-    private static int rank(List<BroadcastPeer> relays, ActorId member) {
-        for (int i = 0; i < relays.size(); i++) {
-            if (relays.get(i).id().equals(member)) {
-                return i;
-            }
-        }
-        return -1;
-    }
+        if (!routes.isDirect()) { digests.add(id, now); } }
 
     private void announced(BroadcastEvent.Received received, Have have, long now) {
-        Region own = topology.region(region);
-        boolean near = own != null && own.contains(received.from());
+        boolean near = routes.isNear(received.from());
         for (VersionId id : have.versions()) {
             if (id.actor().equals(self) || isKnown(id)) {
                 continue;
             }
             long patience =
                     near ? options.patience().toNanos() : options.farPatience().toNanos();
-            if (near && own != null && rank(own.relays(Topology.treeOf(id.actor())), self) >= 0) {
-                // A late relay would delay its part of the region; a duplicate is cheaper.
-                patience = 0;
-            }
+            
             missing.announced(id, received.address(), patience, near ? RETRY_NANOS : FAR_RETRY_NANOS, now);
         }
         missing.ask(outbox, now);
@@ -271,7 +229,7 @@ public final class Broadcast {
         if (now >= armed) {
             armed = MissingVersions.NEVER;
         }
-        digests.tell(topology.region(region), outbox, now);
+        digests.tell(routes, outbox, now);
         missing.ask(outbox, now);
         if (now >= headsAt) {
             passOnHeads(now);
@@ -288,7 +246,7 @@ public final class Broadcast {
             VersionId id = head.getKey();
             if (holdings.holds(id.actor(), id.version())) {
                 all.remove();
-                spread(new OutgoingVersion(id), now);
+                spread(new OutgoingVersion(id), self, now);
             } else if (now >= head.getValue()) {
                 all.remove();
             } else {

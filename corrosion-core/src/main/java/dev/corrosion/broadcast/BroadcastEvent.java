@@ -8,13 +8,8 @@ import java.net.InetSocketAddress;
 /** Event handled by the state machine. */
 public sealed interface BroadcastEvent {
 
-    /**
-     * The present members have changed.
-     *
-     * @param topology all of them including this node
-     * @param region region of this node
-     */
-    record ViewChanged(Topology topology, String region) implements BroadcastEvent {}
+    /** The present members have changed. */
+record ViewChanged(Routes routes) implements BroadcastEvent {}
 
     /** A local version was committed that fits a frame. */
     record Committed(VersionPart part) implements BroadcastEvent {}

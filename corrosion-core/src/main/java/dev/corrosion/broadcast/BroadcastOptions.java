@@ -7,10 +7,9 @@ import java.time.Duration;
  * defaults.
  *
  * @param directMembers cluster size up to which the origin sends to everybody
- * @param relays members of each region to which an origin sends
- * @param fanOut average number of members to which a member forwards
- * @param digestDelay delay after new versions until the two following members are informed
- * @param secondDigestDelay delay until the preceding and a random member are informed
+ * @param bridges most links between two regions
+ * @param digestDelay delay after new versions until two neighbours are informed
+ * @param secondDigestDelay delay until two more are informed
  * @param patience time for an announced version to arrive before it is requested, within the region
  * @param farPatience the same for versions announced by another region
  * @param bytesPerSecond limit of the changes sent by this node
@@ -22,8 +21,7 @@ import java.time.Duration;
  */
 public record BroadcastOptions(
         int directMembers,
-        int relays,
-        int fanOut,
+        int bridges,
         Duration digestDelay,
         Duration secondDigestDelay,
         Duration patience,
@@ -38,7 +36,6 @@ public record BroadcastOptions(
     public static final BroadcastOptions DEFAULT = new BroadcastOptions(
             16,
             3,
-            8,
             Duration.ofMillis(20),
             Duration.ofMillis(40),
             Duration.ofMillis(10),
@@ -51,7 +48,7 @@ public record BroadcastOptions(
             8L << 20);
 
     public BroadcastOptions {
-        if (directMembers < 1 || relays < 1 || fanOut < 2 || recentVersions < 1) {
+        if (directMembers < 1 || bridges < 1 || recentVersions < 1) {
             throw new IllegalArgumentException("invalid shape of the broadcast trees");
         }
         if (bytesPerSecond < 1 || peerBytesPerSecond < 1 || burstBytes < 1 || queuedBytes < 1 || recentBytes < 1) {
@@ -68,8 +65,7 @@ public record BroadcastOptions(
     public BroadcastOptions withRate(long rate, long burst) {
         return new BroadcastOptions(
                 directMembers,
-                relays,
-                fanOut,
+                bridges,
                 digestDelay,
                 secondDigestDelay,
                 patience,
@@ -85,8 +81,7 @@ public record BroadcastOptions(
     public BroadcastOptions withRecentVersions(int count) {
         return new BroadcastOptions(
                 directMembers,
-                relays,
-                fanOut,
+                bridges,
                 digestDelay,
                 secondDigestDelay,
                 patience,

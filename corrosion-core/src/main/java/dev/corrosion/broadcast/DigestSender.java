@@ -9,26 +9,23 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Informs neighbours in the region about received versions: the two following members soon, the preceding and a random
- * one a little later. Each node thus hears about each version from at least three members, and nothing is sent when
- * nothing is new.
+ * Announces received versions to two neighbours soon, and to up to two more a little later. Nothing is sent when nothing is new.
  */
 final class DigestSender {
 
-    private final ActorId self;
+    
     private final long firstDelay;
     private final long secondDelay;
-    private final RandomGenerator random;
+    
     private final List<VersionId> first = new ArrayList<>();
     private final List<VersionId> second = new ArrayList<>();
     private long firstAt = MissingVersions.NEVER;
     private long secondAt = MissingVersions.NEVER;
 
-    DigestSender(ActorId self, BroadcastOptions options, RandomGenerator random) {
-        this.self = self;
+    DigestSender(BroadcastOptions options) {
         this.firstDelay = options.digestDelay().toNanos();
         this.secondDelay = options.secondDigestDelay().toNanos();
-        this.random = random;
+        
     }
 
     /** Adds a version. Beyond the limit of a digest, versions are left to anti-entropy. */
@@ -44,30 +41,14 @@ final class DigestSender {
     }
 
     /** Sends the digests that are due. */
-    void tell(@Nullable Region region, SendQueues outbox, long now) {
+    void tell(Routes routes, SendQueues outbox, long now) {
         if (now >= firstAt) {
             firstAt = MissingVersions.NEVER;
-            tell(region == null ? null : region.neighbour(self, 1), first, outbox);
-            tell(region == null ? null : region.neighbour(self, 2), first, outbox);
-            first.clear();
+            routes.firstAnnounced().forEach(peer -> outbox.have(peer.address(), first)); first.clear();
         }
         if (now >= secondAt) {
             secondAt = MissingVersions.NEVER;
-            tell(region == null ? null : region.neighbour(self, -1), second, outbox);
-            tell(
-                    region == null
-                            ? null
-                            : region.neighbour(
-                                    self, random.nextInt(region.members().size())),
-                    second,
-                    outbox);
-            second.clear();
-        }
-    }
-
-    private void tell(@Nullable BroadcastPeer neighbour, List<VersionId> ids, SendQueues outbox) {
-        if (neighbour != null && !neighbour.id().equals(self)) {
-            outbox.have(neighbour.address(), ids);
+            routes.secondAnnounced().forEach(peer -> outbox.have(peer.address(), second)); second.clear();
         }
     }
 

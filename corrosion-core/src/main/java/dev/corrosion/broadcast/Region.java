@@ -1,5 +1,8 @@
 package dev.corrosion.broadcast;
 
+import java.util.Arrays;
+import dev.corrosion.protocol.Rings;
+import dev.corrosion.protocol.StableHash;
 import dev.corrosion.ActorId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,77 +25,58 @@ public final class Region {
     static final int TREES = 64;
 
     private final String name;
-    private final int relayCount;
-    private final int fanOut;
     private final List<BroadcastPeer> members;
-    private final Map<ActorId, Integer> indexes;
-    private final long[] hashes;
-    private final int hashCode;
-    private final @Nullable RegionTree[] trees = new RegionTree[TREES];
+private final Rings rings;
+private final int hashCode;
+private final @Nullable RegionTree[] trees = new RegionTree[TREES];
 
-    Region(String name, Collection<BroadcastPeer> places, int relayCount, int fanOut) {
-        this.name = name;
-        this.relayCount = relayCount;
-        this.fanOut = fanOut;
-        List<BroadcastPeer> sorted = new ArrayList<>(places);
-        sorted.sort(Comparator.comparing(BroadcastPeer::id));
-        this.members = List.copyOf(sorted);
-        this.indexes = new HashMap<>(members.size() * 2);
-        this.hashes = new long[members.size()];
-        for (int i = 0; i < hashes.length; i++) {
-            indexes.put(members.get(i).id(), i);
-            hashes[i] = StableHash.of(members.get(i).id());
-        }
-        this.hashCode = members.hashCode();
-    }
+Region(String name, Collection<BroadcastPeer> places) {
+ this.name = name;
+ this.members = places.stream().sorted(Comparator.comparing(BroadcastPeer::id)).toList();
+ this.rings = new Rings(members.stream().map(BroadcastPeer::id).toList());
+ this.hashCode = members.hashCode();
+}
 
-    public List<BroadcastPeer> members() {
-        return members;
-    }
+/** Returns the members, ordered by ID. */
+public List<BroadcastPeer> members() { return members; }
 
-    boolean contains(ActorId id) {
-        return indexes.containsKey(id);
-    }
+Rings rings() { return rings; }
 
-    /** Returns the members to which an origin sends. */
-    List<BroadcastPeer> relays(int tree) {
-        return members.size() <= relayCount ? members : tree(tree).relays();
-    }
+boolean contains(ActorId id) { return rings.indexOf(id) >= 0; }
 
-    /** Returns the members to which this one forwards. */
-    List<BroadcastPeer> children(ActorId member, int tree) {
-        Integer index = indexes.get(member);
-        return index == null || members.size() <= relayCount
-                ? List.of()
-                : tree(tree).children(index);
-    }
+/** Returns the members that hold the bridges to another region. Rendezvous hashing keeps them while other members change. */
+List<BroadcastPeer> gateways(Region other, int count) {
+ return Arrays.stream(first(other.name.hashCode(), count)).mapToObj(members::get).toList();
+}
 
-    /**
-     * Returns the member at this distance on the ring of ids, or null if the given one does not belong to the region.
-     */
-    @Nullable BroadcastPeer neighbour(ActorId member, int distance) {
-        Integer index = indexes.get(member);
-        return index == null ? null : members.get(Math.floorMod(index + distance, members.size()));
-    }
+/** Returns the tree for the versions of an origin, which need not be a known member. */
+RegionTree treeOf(ActorId origin) {
+ int tree = Math.floorMod(StableHash.of(origin), TREES);
+ RegionTree known = trees[tree];
+ if (known == null) { known = new RegionTree(rings, first(tree, 1)[0]); trees[tree] = known; }
+ return known;
+}
 
-    private RegionTree tree(int tree) {
-        RegionTree known = trees[tree];
-        if (known == null) {
-            known = new RegionTree(members, hashes, tree, relayCount, fanOut);
-            trees[tree] = known;
-        }
-        return known;
-    }
+/** Returns the indexes of the members with the smallest hashes. */
+private int[] first(long salt, int count) {
+ long[] hashes = new long[members.size()];
+ Arrays.setAll(hashes, i -> StableHash.of(StableHash.of(rings.id(i)), salt));
+ int[] first = new int[count];
+ for (int rank = 0; rank < count; rank++) {
+  for (int i = 1; i < hashes.length; i++) { if (hashes[i] < hashes[first[rank]]) { first[rank] = i; } }
+  hashes[first[rank]] = Long.MAX_VALUE;
+ }
+ return first;
+}
 
-    @Override
+@Override
     public boolean equals(@Nullable Object other) {
         if (other == this) {
             return true;
         }
         return other instanceof Region region
                 && hashCode == region.hashCode
-                && relayCount == region.relayCount
-                && fanOut == region.fanOut
+                
                 && name.equals(region.name)
                 && members.equals(region.members);
     }

@@ -1,5 +1,7 @@
 package dev.corrosion.broadcast;
 
+import java.util.Comparator;
+import java.util.Collections;
 import dev.corrosion.ActorId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,15 +33,20 @@ public final class Topology {
         return new Topology(options, new TreeMap<>());
     }
 
-    /** Returns the topology of these members. Unchanged regions are reused with their computed trees. */
+    /**
+     * Returns the topology of these members. Unchanged regions are reused with their computed trees. Members without a region count as
+     * members of the largest one, so that a new node needs no bridges of its own while it looks for its region.
+     */
     public Topology of(Collection<BroadcastPeer> places) {
         Map<String, List<BroadcastPeer>> byRegion = new TreeMap<>();
         for (BroadcastPeer place : places) {
             byRegion.computeIfAbsent(place.region(), name -> new ArrayList<>()).add(place);
         }
-        SortedMap<String, Region> next = new TreeMap<>();
+        List<BroadcastPeer> unlabelled = byRegion.size() > 1 ? byRegion.remove("") : null;
+if (unlabelled != null) { Collections.max(byRegion.values(), Comparator.comparingInt(List::size)).addAll(unlabelled); }
+SortedMap<String, Region> next = new TreeMap<>();
         byRegion.forEach((name, members) -> {
-            Region region = region(name, members);
+            Region region = new Region(name, members);
             Region before = regions.get(name);
             next.put(name, region.equals(before) ? before : region);
         });
@@ -71,56 +78,11 @@ public final class Topology {
         if (members.isEmpty()) {
             next.remove(name);
         } else {
-            next.put(name, interned.apply(region(name, members)));
+            next.put(name, interned.apply(new Region(name, members)));
         }
         return new Topology(options, next);
     }
 
-    private Region region(String name, List<BroadcastPeer> members) {
-        return new Region(name, members, options.relays(), options.fanOut());
-    }
-
-    /** Returns whether origins send to all members directly. */
-    boolean isDirect() {
-        return size <= options.directMembers();
-    }
-
-    @Nullable Region region(String name) {
-        return regions.get(name);
-    }
-
-    /** Returns the tree used for versions of this origin. */
-    static int treeOf(ActorId origin) {
-        return (int) (StableHash.of(StableHash.of(origin), Region.TREES) >>> 1) & (Region.TREES - 1);
-    }
-
-    /** Returns the members to which an origin sends its own versions. */
-    List<BroadcastPeer> targets(ActorId origin, String ownRegion) {
-        List<BroadcastPeer> targets = new ArrayList<>();
-        int tree = treeOf(origin);
-        for (Region region : regions.values()) {
-            targets.addAll(isDirect() ? region.members() : region.relays(tree));
-        }
-        if (!isDirect()) {
-            targets.addAll(children(origin, ownRegion, tree));
-        }
-        targets.removeIf(place -> place.id().equals(origin));
-        return targets;
-    }
-
-    /** Returns the members to which this one forwards versions of this tree; empty if it is unknown itself. */
-    List<BroadcastPeer> children(ActorId member, String itsRegion, int tree) {
-        Region region = regions.get(itsRegion);
-        return region == null || isDirect() ? List.of() : region.children(member, tree);
-    }
-
-    /** Returns the region whose relays are informed by those of the given one, or null if there is only one region. */
-    @Nullable Region watched(String by, int tree) {
-        if (regions.size() < 2 || !regions.containsKey(by)) {
-            return null;
-        }
-        List<Region> all = List.copyOf(regions.values());
-        int at = regions.headMap(by).size();
-        return all.get((at + 1 + tree % (all.size() - 1)) % all.size());
-    }
+    /** Returns the members to which a member sends. */
+public Routes routesOf(ActorId member) { return new Routes(member, regions.values(), size <= options.directMembers(), options.bridges()); }
 }

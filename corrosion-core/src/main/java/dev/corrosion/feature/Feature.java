@@ -66,9 +66,12 @@ public record Feature(int number) {
     /** Adds whether a node has a majority, and which absent members count for it. */
     public static final Feature QUORUM = new Feature(7);
 
-    /** Features that this version supports. */
+    /** Adds what members without a link must learn of each other: their software, and when they were last heard. */
+public static final Feature NEIGHBOURS = new Feature(8);
+
+/** Features that this version supports. */
     public static final Set<Feature> SUPPORTED =
-            Set.of(MEMBER_SOFTWARE, FORGETTING, KEPT_TABLES, WHOLE_ROWS, SYNC_PHASE, CLOCKS, QUORUM);
+            Set.of(MEMBER_SOFTWARE, FORGETTING, KEPT_TABLES, WHOLE_ROWS, SYNC_PHASE, CLOCKS, QUORUM, NEIGHBOURS);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

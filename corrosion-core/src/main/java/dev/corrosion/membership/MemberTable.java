@@ -1,5 +1,6 @@
 package dev.corrosion.membership;
 
+import dev.corrosion.MembershipOptions;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.MemberRecord;
@@ -32,6 +33,7 @@ final class MemberTable {
             .thenComparing(known -> known.member().id()));
     private int alive;
     private long digest;
+private long revision;
 
     MemberTable(RandomGenerator random) {
         this.random = random;
@@ -102,7 +104,13 @@ final class MemberTable {
         return 1 + present.size();
     }
 
-    boolean hasAlive() {
+    /** Returns whether the cluster has too many members for a link between each pair. */
+boolean isLarge() { return clusterSize() > MembershipOptions.SMALL; }
+
+/** Returns a number that changes whenever the set of present members does. */
+long revision() { return revision; }
+
+boolean hasAlive() {
         return alive > 0;
     }
 
@@ -179,7 +187,7 @@ final class MemberTable {
     private void add(MemberEntry known) {
         byId.put(known.member().id(), known);
         if (known.member().isPresent()) {
-            present.add(known);
+            present.add(known); revision++;
             keepDetails(known);
         } else {
             gone.add(known);
@@ -190,7 +198,7 @@ final class MemberTable {
     private void remove(MemberEntry known) {
         byId.remove(known.member().id());
         if (known.member().isPresent()) {
-            present.remove(known);
+            present.remove(known); revision++;
             forgetDetails(known);
         } else {
             gone.remove(known);

@@ -1,5 +1,7 @@
 package dev.corrosion.membership;
 
+import dev.corrosion.MembershipOptions;
+import dev.corrosion.protocol.PushPull;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.MemberRecord;
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Merges membership updates from other members and from this node's own probes, and passes on what is new. */
 final class MembershipUpdates {
 
-    /** Nodes of the whole cluster that probe a new suspect themselves, per required confirmation. */
+    /** Nodes of a small cluster that probe a new suspect themselves, per required confirmation. */
     private static final int LOOKS_PER_CONFIRMATION = 2;
 
     /**
@@ -28,6 +30,7 @@ final class MembershipUpdates {
     private final Lifeguard lifeguard;
     private final LocalMember self;
     private final MemberTable members;
+private final Neighbours neighbours;
     private final Suspicions suspicions;
     private final Refutation refutation;
     private final LocalHealth health;
@@ -39,8 +42,7 @@ final class MembershipUpdates {
             SwimConfig config,
             Lifeguard lifeguard,
             LocalMember self,
-            MemberTable members,
-            Suspicions suspicions,
+            MemberTable members, Neighbours neighbours, Suspicions suspicions,
             Refutation refutation,
             LocalHealth health,
             EffectCollector outbox,
@@ -48,7 +50,7 @@ final class MembershipUpdates {
         this.config = config;
         this.lifeguard = lifeguard;
         this.self = self;
-        this.members = members;
+        this.members = members; this.neighbours = neighbours;
         this.suspicions = suspicions;
         this.refutation = refutation;
         this.health = health;
@@ -58,7 +60,7 @@ final class MembershipUpdates {
 
     /** Merges what a member says about itself. */
     void hearItself(MemberRecord said, long now) {
-        hear(new Rumor(said), MAX_MEMBERS, now);
+        hear(new Rumor(said), MAX_MEMBERS, true, now);
     }
 
     void hear(MemberRecord said, long now) {
@@ -66,10 +68,30 @@ final class MembershipUpdates {
     }
 
     void hear(Rumor rumor, long now) {
-        hear(rumor, MAX_MEMBERS - RESERVED, now);
-    }
+        hear(rumor, MAX_MEMBERS - RESERVED, true, now); }
 
-    private void hear(Rumor rumor, int places, long now) {
+/** Merges the view of another member. */
+void hear(PushPull view, long now) {
+ boolean joining = !members.hasAlive();
+ hearItself(view.from(), now);
+ boolean large = members.isLarge() || view.members().stream().filter(MemberRecord::isPresent).count() >= MembershipOptions.SMALL;
+ for (MemberRecord said : view.members()) {
+  MemberRecord known = members.get(said.id());
+  if (!large) { hear(said, now); }
+  else if (isBanned(said) && said.state() == Member.State.ALIVE) {
+   // Only the neighbours of a member see that its certificate is revoked. They stop probing it, so others would keep it for ever.
+   outbox.tell(new Rumor(said.with(Member.State.SUSPECT), self.id()));
+  } else if (said.state() == Member.State.DOWN && known != null && known.isPresent() && known.incarnation() > 0) {
+   // After a partition, each side lists the other as down. A node that believed this would lose all its neighbours.
+   hear(said.with(Member.State.SUSPECT), now);
+  } else {
+   // What a joining node learns is no news to its neighbours.
+   hear(new Rumor(said), MAX_MEMBERS - RESERVED, !joining, now);
+  }
+ }
+}
+
+    private void hear(Rumor rumor, int places, boolean passOn, long now) {
         MemberRecord said = rumor.member();
         if (said.id().equals(self.id())) {
             refutation.hear(said);
@@ -87,7 +109,7 @@ final class MembershipUpdates {
             }
         } else if (known == null ? hasPlace(places) : said.supersedes(known)) {
             become(known, said, now, now);
-            outbox.tell(rumor);
+            if (passOn) { outbox.tell(rumor, said.state() != (known == null ? Member.State.ALIVE : known.state()) || (known != null && isRefutation(known, said))); }
             if (said.state() == Member.State.SUSPECT) {
                 suspect(rumor, now);
             }
@@ -117,7 +139,7 @@ final class MembershipUpdates {
     void accuse(ActorId id, long now) {
         MemberRecord silent = members.get(id);
         if (silent != null && silent.isPresent()) {
-            hear(new Rumor(silent.with(Member.State.SUSPECT), self.id()), now);
+            hear(new Rumor(silent.with(Member.State.SUSPECT), self.id()), now); suspicions.probed(id);
         }
     }
 
@@ -193,7 +215,7 @@ final class MembershipUpdates {
         long known = Math.min(max, (long) (min * (1 + suspicions.credit(id, now))));
         startTimer(id, suspicions.open(id, rumor.accuser(), now, known, max, wanted), now);
         boolean own = self.id().equals(rumor.accuser());
-        if (!own && random.nextInt(size) < LOOKS_PER_CONFIRMATION * (wanted + 1)) {
+        if (!own && (members.isLarge() ? neighbours.contains(id) : random.nextInt(size) < LOOKS_PER_CONFIRMATION * (wanted + 1))) {
             suspicions.verify(id);
         }
     }

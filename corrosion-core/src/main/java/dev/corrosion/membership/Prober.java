@@ -1,5 +1,6 @@
 package dev.corrosion.membership;
 
+import dev.corrosion.Member;
 import dev.corrosion.ActorId;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.SwimPacket.Ack;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Probes one member after the other: a ping, then indirect pings and one on a stream, then an accusation. The timeouts
  * follow from the round-trip time to the member and from this node's own health.
+ *
+ * <p>In a small cluster, a node probes all members in turn. In a large one, it probes its successor, so that each member is watched all
+ * the time. If the successor fails, the node goes on to the next, whose watcher it has lost. So any number of adjacent deaths is found.
  */
 final class Prober {
 
@@ -34,6 +38,7 @@ final class Prober {
     private final SwimConfig config;
     private final Lifeguard lifeguard;
     private final MemberTable members;
+private final Neighbours neighbours;
     private final Suspicions suspicions;
     private final MembershipUpdates news;
     private final LocalHealth health;
@@ -43,12 +48,14 @@ final class Prober {
     private long numbers;
     private long periodEnd;
 
+/** When the next probe of a large cluster is due if the present one is answered in time. */
+private @Nullable Long restEnd;
+
     /** @param firstNumber number of the first probe */
     Prober(
             SwimConfig config,
             Lifeguard lifeguard,
-            MemberTable members,
-            Suspicions suspicions,
+            MemberTable members, Neighbours neighbours, Suspicions suspicions,
             MembershipUpdates news,
             LocalHealth health,
             RoundTrips roundTrips,
@@ -56,7 +63,7 @@ final class Prober {
             long firstNumber) {
         this.config = config;
         this.lifeguard = lifeguard;
-        this.members = members;
+        this.members = members; this.neighbours = neighbours;
         this.suspicions = suspicions;
         this.news = news;
         this.health = health;
@@ -85,17 +92,24 @@ final class Prober {
         outbox.send(target, new Ping(probe.number, target.id()));
         outbox.timer(new SwimTimer.ProbeTimeout(probe.number), health.multiplier() * timeout);
         // An indirect ping takes twice as long.
-        startPeriod(health.multiplier() * Math.max(period, 2 * timeout), now);
+        long length = health.multiplier() * Math.max(period, 2 * timeout);
+if (members.isLarge()) {
+ periodEnd = now + length;
+ restEnd = now + (target.state() == Member.State.ALIVE ? Math.max(length, config.watchNanos()) : length);
+} else { startPeriod(length, now); }
     }
 
-    void timeoutDue(SwimTimer.ProbeTimeout timer) {
-        Probe late = probe;
+    void timeoutDue(SwimTimer.ProbeTimeout timer, long now) { Probe late = probe;
+if (restEnd != null && timer.probe() == numbers) {
+ startPeriod((late == null ? restEnd : periodEnd) - now, now);
+ restEnd = null;
+}
         if (late == null || late.number != timer.probe()) {
             return;
         }
         MemberRecord target = late.target;
         List<MemberRecord> helpers =
-                members.choose(config.indirectProbes(members.clusterSize()), target.id(), lifeguard.isOn());
+                neighbours.helpers(config.options().indirectProbes(), target.id(), lifeguard.isOn());
         late.helpers = helpers.size();
         for (MemberRecord helper : helpers) {
             outbox.send(helper, new PingRequest(late.number, target.id(), target.address()));
@@ -127,13 +141,16 @@ final class Prober {
             return;
         }
         // Helpers that do not answer at all indicate that this node itself is slow or isolated.
-        health.worse(failed.helpers == 0 ? 1 : failed.helpers - failed.nacks);
+        // In a large cluster, most neighbours have no helpers in common with this node, so a lack of helpers indicates nothing.
+health.worse(failed.helpers == 0 && !members.isLarge() ? 1 : failed.helpers - failed.nacks);
         news.accuse(failed.target.id(), now);
     }
 
     private @Nullable MemberRecord nextTarget() {
         ActorId suspect = suspicions.nextToVerify();
-        return suspect == null ? members.nextToProbe() : members.get(suspect);
+        if (suspect != null) { return members.get(suspect); }
+MemberRecord successor = members.isLarge() ? neighbours.successor(suspicions::isProbed) : null;
+return successor == null ? members.nextToProbe() : successor;
     }
 
     private void startPeriod(long length, long now) {

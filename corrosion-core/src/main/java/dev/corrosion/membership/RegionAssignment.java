@@ -10,8 +10,7 @@ import java.util.random.RandomGenerator;
 /** Determines the region of this node if none is configured, and announces it. */
 final class RegionAssignment {
 
-    /** Number of pings that only measure and do not belong to a probe. */
-    private static final long NO_PROBE = 0;
+    
 
     private final LocalMember self;
     private final MemberTable members;
@@ -49,11 +48,11 @@ final class RegionAssignment {
         String before = self.record().region();
         RegionFinder.Look look = finder.look(before, members.present(), now);
         for (MemberRecord member : look.pings()) {
-            outbox.send(member, new SwimPacket.Ping(NO_PROBE, member.id()));
+            outbox.add(new SwimEffect.Measure(member.address()));
         }
         if (!look.region().equals(before)) {
             self.moveTo(look.region());
-            outbox.tell(new Rumor(self.record()));
+            outbox.tell(new Rumor(self.record()), false);
             outbox.add(new SwimEffect.SelfChanged(self.record()));
         }
         lookAfter(look.next());

@@ -43,6 +43,7 @@ final class Suspicions {
         private final int wanted;
         private final List<ActorId> accusers = new ArrayList<>();
         private long due;
+private boolean probed;
 
         Case(long began, long min, long max, int wanted) {
             this.began = began;
@@ -94,7 +95,18 @@ final class Suspicions {
         return open != null && open.accusedBy(accuser);
     }
 
-    /** Extends the timeout. */
+    /** Records that a suspect has not answered a probe of this node. */
+void probed(ActorId suspect) {
+ Case open = cases.get(suspect);
+ if (open != null) { open.probed = true; }
+}
+
+boolean isProbed(ActorId member) {
+ Case open = cases.get(member);
+ return open != null && open.probed;
+}
+
+/** Extends the timeout. */
     void postpone(ActorId suspect, long due) {
         Case open = cases.get(suspect);
         if (open != null) {

@@ -1,5 +1,6 @@
 package dev.corrosion.membership;
 
+import dev.corrosion.MembershipOptions;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.PushPull;
 import dev.corrosion.protocol.Rumor;
@@ -32,13 +33,13 @@ import java.util.random.RandomGenerator;
  */
 public final class Swim {
 
-    /** Members informed directly when this node leaves; gossip informs the others. */
-    private static final int MAX_GOODBYES = 64;
+    
 
     private final SwimConfig config;
     private final RandomGenerator random;
     private final LocalMember self;
     private final MemberTable members;
+private final Neighbours neighbours;
     private final EffectCollector outbox;
     private final Refutation refutation;
     private final MembershipUpdates news;
@@ -60,12 +61,13 @@ public final class Swim {
         long firstNumber = random.nextLong() >>> Short.SIZE;
         self = new LocalMember(record);
         members = new MemberTable(random);
-        outbox = new EffectCollector(config, lifeguard, self, members);
+        neighbours = new Neighbours(record.id(), members, random);
+outbox = new EffectCollector(config, lifeguard, self, members, neighbours);
         refutation = new Refutation(config, self, health, outbox);
-        news = new MembershipUpdates(config, lifeguard, self, members, suspicions, refutation, health, outbox, random);
-        probing = new Prober(config, lifeguard, members, suspicions, news, health, roundTrips, outbox, firstNumber);
+        news = new MembershipUpdates(config, lifeguard, self, members, neighbours, suspicions, refutation, health, outbox, random);
+        probing = new Prober(config, lifeguard, members, neighbours, suspicions, news, health, roundTrips, outbox, firstNumber);
         relays = new IndirectPings(config, lifeguard, members, roundTrips, outbox, firstNumber);
-        views = new ViewExchange(config, self, members, news, outbox);
+        views = new ViewExchange(config, self, members, neighbours, news, outbox);
         seeds = new SeedDiscovery(self, members, views, outbox, random);
         regions = new RegionAssignment(self, members, roundTrips, outbox, random);
     }
@@ -101,9 +103,7 @@ public final class Swim {
             outbox.tell(new Rumor(self.record()));
             outbox.add(new SwimEffect.SelfChanged(self.record()));
         } else if (event instanceof SwimEvent.Leave) {
-            leave();
-        }
-        return outbox.drain();
+            leave(now); } views.compareWhenSettled(); return outbox.drain(now);
     }
 
     private boolean isOfBanned(SwimEvent event) {
@@ -129,7 +129,10 @@ public final class Swim {
         return members.all();
     }
 
-    private void start(List<MemberRecord> remembered, long now) {
+    /** Returns the members with which this node exchanges probes and rumors. */
+public List<MemberRecord> neighbours() { return neighbours.all(); }
+
+private void start(List<MemberRecord> remembered, long now) {
         regions.start(remembered);
         outbox.add(new SwimEffect.SelfChanged(self.record()));
         // It is unknown who is still there: all start as suspects, which answer, refute or go down, and each gets
@@ -137,7 +140,7 @@ public final class Swim {
         long period = config.probePeriodNanos(1 + remembered.size());
         long patience = config.suspicionNanos(1 + remembered.size()) + period * remembered.size();
         remembered.forEach(member -> news.remember(member, patience, now));
-        members.choose(config.options().indirectProbes(), null, false).forEach(member -> views.ask(member.address()));
+        neighbours.choose(config.options().indirectProbes(), false).forEach(member -> views.ask(member.address()));
         probing.start(random.nextLong(1 + period), now);
         views.startPeriod();
         seeds.retryDue();
@@ -180,20 +183,20 @@ public final class Swim {
 
     private void hear(SwimPacket packet, long now) {
         news.hearItself(packet.from(), now);
-        packet.gossip().forEach(rumor -> news.hear(rumor, now));
+        for (Rumor rumor : packet.gossip()) { news.hear(rumor, now); outbox.knownBy(packet.from().id(), rumor); }
     }
 
     private void fired(SwimTimer timer, long now) {
         if (timer instanceof SwimTimer.ProbePeriod) {
             probing.periodDue(now);
         } else if (timer instanceof SwimTimer.ProbeTimeout late) {
-            probing.timeoutDue(late);
+            probing.timeoutDue(late, now);
         } else if (timer instanceof SwimTimer.RelayTimeout late) {
             relays.timeoutDue(late);
         } else if (timer instanceof SwimTimer.Suspicion suspicion) {
             news.suspicionDue(suspicion, now);
         } else if (timer instanceof SwimTimer.GossipPeriod) {
-            outbox.gossip();
+            outbox.gossip(); } else if (timer instanceof SwimTimer.FloodRound round) { outbox.roundDue(round, now); } else if (timer instanceof SwimTimer.ViewSettled settled) { views.settledDue(settled);
         } else if (timer instanceof SwimTimer.PushPullPeriod) {
             views.periodDue(now);
             seeds.seekOtherParts();
@@ -206,9 +209,9 @@ public final class Swim {
         }
     }
 
-    private void leave() {
+    private void leave(long now) {
         self.leave();
         outbox.add(new SwimEffect.SelfChanged(self.record()));
-        members.choose(MAX_GOODBYES, null, false).forEach(member -> outbox.send(member, new SwimPacket.Gossip()));
+        outbox.flood(now); neighbours.choose(MembershipOptions.SMALL, false).forEach(member -> outbox.send(member, new SwimPacket.Gossip()));
     }
 }

@@ -15,11 +15,8 @@ public record SwimConfig(MembershipOptions options, int maxPacketBytes) {
     /** Round trips allowed for a direct ack: opening a link takes two, the ping one. */
     public static final int ROUND_TRIPS = 3;
 
-    /**
-     * Cluster size from which one more member is compared with in each exchange, because a few no longer represent the
-     * cluster.
-     */
-    private static final int LARGE = 10_000;
+    /** Periods between two probes of a successor that answers. */
+private static final int WATCH_PERIODS = 3;
 
     /** Size of a packet with the largest sender record and the largest gossip entry. */
     private static final int MIN_PACKET_BYTES =
@@ -32,17 +29,15 @@ public record SwimConfig(MembershipOptions options, int maxPacketBytes) {
         }
     }
 
-    /**
-     * Returns {@code probeInterval * (log10(n) - 1)} in nanoseconds within the configured limits; small clusters have
-     * an interval of their own.
-     */
-    long probePeriodNanos(int members) {
-        if (members <= MembershipOptions.SMALL) {
-            return options.smallProbeInterval().toNanos();
-        }
-        double grown = options.probeInterval().toNanos() * Math.max(1, log10(members) - 1);
-        return Math.min((long) grown, options.maxProbeInterval().toNanos());
-    }
+    /** Returns the time that a probe has for its answer. Small clusters begin the next probe after it. */
+long probePeriodNanos(int members) {
+ return (members <= MembershipOptions.SMALL ? options.smallProbeInterval() : options.probeInterval()).toNanos();
+}
+
+/** Returns the time between two probes of a successor that answers, in a large cluster. */
+long watchNanos() {
+ return Math.min(WATCH_PERIODS * options.probeInterval().toNanos(), options.maxProbeInterval().toNanos());
+}
 
     /**
      * Returns {@code slack + 3 * roundTrip} in nanoseconds up to the maximum; a negative round-trip time is unknown.
@@ -53,14 +48,6 @@ public record SwimConfig(MembershipOptions options, int maxPacketBytes) {
                 : Math.min(
                         options.probeSlack().toNanos() + ROUND_TRIPS * roundTripNanos,
                         options.maxProbeTimeout().toNanos());
-    }
-
-    int indirectProbes(int members) {
-        return options.indirectProbes() + (members >= LARGE ? 1 : 0);
-    }
-
-    int gossipFanout(int members) {
-        return options.gossipFanout() + (members >= LARGE ? 1 : 0);
     }
 
     /** Returns the timeout of a confirmed suspicion: {@code multiplier * log10(n) * probeInterval(n)}. */

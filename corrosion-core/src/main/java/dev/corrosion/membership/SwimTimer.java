@@ -21,7 +21,13 @@ public sealed interface SwimTimer {
     /** Send gossip. */
     record GossipPeriod() implements SwimTimer {}
 
-    /** Exchange views. */
+    /** Send the waiting rumors to the neighbours. */
+record FloodRound(long due) implements SwimTimer {}
+
+/** Exchange views if no member has joined or left since this revision. */
+record ViewSettled(long revision) implements SwimTimer {}
+
+/** Exchange views. */
     record PushPullPeriod() implements SwimTimer {}
 
     /** Check the region. */

@@ -12,17 +12,23 @@ import java.util.List;
  */
 final class ViewExchange {
 
-    private final SwimConfig config;
+    /** Gossip intervals without a change after which no rumor is still on its way. */
+private static final int SETTLE_INTERVALS = 30;
+
+private final SwimConfig config;
     private final LocalMember self;
     private final MemberTable members;
+private final Neighbours neighbours;
     private final MembershipUpdates news;
     private final EffectCollector outbox;
+private boolean settling;
+private long settledRevision;
 
     ViewExchange(
-            SwimConfig config, LocalMember self, MemberTable members, MembershipUpdates news, EffectCollector outbox) {
+            SwimConfig config, LocalMember self, MemberTable members, Neighbours neighbours, MembershipUpdates news, EffectCollector outbox) {
         this.config = config;
         this.self = self;
-        this.members = members;
+        this.members = members; this.neighbours = neighbours;
         this.news = news;
         this.outbox = outbox;
     }
@@ -32,14 +38,14 @@ final class ViewExchange {
     }
 
     void requested(PushPull question, long now) {
-        hear(question, now);
+        news.hear(question, now);
         boolean wantsAnswer = question.members().isEmpty() && question.digest() != digest();
         outbox.add(new SwimEffect.Answer(
                 wantsAnswer ? everything(question.from(), now) : new PushPull(self.record(), digest(), List.of())));
     }
 
     void received(PushPull answer, long now) {
-        hear(answer, now);
+        news.hear(answer, now);
         MemberRecord from = answer.from();
         boolean hasMore = !answer.members().isEmpty() || isTakenForGone(from);
         if (hasMore && answer.digest() != digest()) {
@@ -49,7 +55,7 @@ final class ViewExchange {
 
     void periodDue(long now) {
         startPeriod();
-        members.choose(1, null, true).forEach(member -> ask(member.address()));
+        askNeighbour();
         // After a partition both sides consider each other down and stop probing: only this exchange reunites them.
         MemberRecord down = members.chooseDown();
         if (down != null) {
@@ -62,10 +68,20 @@ final class ViewExchange {
         outbox.timer(new SwimTimer.PushPullPeriod(), config.pushPullNanos(members.clusterSize()));
     }
 
-    private void hear(PushPull view, long now) {
-        news.hearItself(view.from(), now);
-        view.members().forEach(member -> news.hear(member, now));
-    }
+    /** A node whose neighbours change may miss a rumor, so it compares its view once members have stopped joining and leaving. */
+void compareWhenSettled() {
+ if (!settling && members.isLarge() && settledRevision != members.revision()) {
+  settling = true;
+  outbox.timer(new SwimTimer.ViewSettled(members.revision()), SETTLE_INTERVALS * config.options().gossipInterval().toNanos());
+ }
+}
+
+void settledDue(SwimTimer.ViewSettled timer) {
+ settling = false;
+ if (timer.revision() == members.revision()) { settledRevision = timer.revision(); askNeighbour(); }
+}
+
+private void askNeighbour() { neighbours.choose(1, true).forEach(member -> ask(member.address())); }
 
     private long digest() {
         return members.digest() + MemberTable.digest(self.record());

@@ -1,5 +1,7 @@
 package dev.corrosion.protocol;
 
+import java.util.Map;
+import java.util.TreeMap;
 import dev.corrosion.ActorId;
 import java.util.List;
 
@@ -8,11 +10,22 @@ import java.util.List;
  *
  * @param current whether the node has caught up with a majority
  * @param absent members that do not answer, but count for its majority
+ * @param heard members that are known to have run since those became absent, with the milliseconds since then. A node of a large
+ *     cluster hears only its neighbours itself
  */
-public record QuorumView(boolean current, List<ActorId> absent) {
+public record QuorumView(boolean current, List<ActorId> absent, Map<ActorId, Long> heard) {
     /** The usual view, which takes no bytes. */
     public static final QuorumView COMPLETE = new QuorumView(true, List.of());
 
     /** The view of a node that does not tell it. */
     public static final QuorumView UNKNOWN = new QuorumView(false, List.of());
+
+public QuorumView(boolean current, List<ActorId> absent) { this(current, absent, Map.of()); }
+
+/** Returns this view as it is some milliseconds later. */
+public QuorumView after(long millis) {
+ Map<ActorId, Long> older = new TreeMap<>(heard);
+ older.replaceAll((member, age) -> Math.max(age, age + millis));
+ return new QuorumView(current, absent, older);
+}
 }

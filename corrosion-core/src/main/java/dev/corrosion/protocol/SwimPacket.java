@@ -1,5 +1,6 @@
 package dev.corrosion.protocol;
 
+import java.util.Map;
 import dev.corrosion.ActorId;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -10,12 +11,14 @@ import java.util.List;
  * @param from the sender's own record, which also counts as gossip
  * @param body request or answer
  * @param gossip as many rumors as fit, the most urgent first
+ * @param software versions of the software that members in the rumors run
  */
-public record SwimPacket(MemberRecord from, Body body, List<Rumor> gossip) implements Message {
+public record SwimPacket(MemberRecord from, Body body, List<Rumor> gossip, Map<ActorId, String> software) implements Message {
 
     public SwimPacket {
-        gossip = List.copyOf(gossip);
-    }
+        gossip = List.copyOf(gossip); software = Map.copyOf(software); }
+
+public SwimPacket(MemberRecord from, Body body, List<Rumor> gossip) { this(from, body, gossip, Map.of()); }
 
     /** The request or answer in a packet. */
     public sealed interface Body {}

@@ -1,5 +1,6 @@
 package dev.corrosion.protocol;
 
+import java.util.TreeMap;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.replica.Tombstones.Epoch;
 import dev.corrosion.feature.Feature;
@@ -149,6 +150,8 @@ final class SyncCodec {
                 quorum.absent().forEach(field::actor);
             });
         }
+if (!quorum.heard().isEmpty()) { out.field(Feature.NEIGHBOURS, field -> { field.varint(quorum.heard().size());
+ quorum.heard().forEach((member, age) -> { field.actor(member); field.varint(age); }); }); }
     }
 
     private static QuorumView readQuorum(ByteReader in) {
@@ -161,7 +164,10 @@ final class SyncCodec {
         for (int i = field.count(ActorId.BYTES); i > 0; i--) {
             absent.add(field.actor());
         }
-        return new QuorumView(current, absent);
+        Map<ActorId, Long> heard = new TreeMap<>();
+ByteReader ages = in.field(Feature.NEIGHBOURS);
+if (ages != null) { for (int left = ages.count(ActorId.BYTES + 1); left > 0; left--) { heard.put(ages.actor(), ages.number()); } }
+return new QuorumView(current, absent, heard);
     }
 
     private static void writeRequest(ByteWriter out, SyncRequest request) {

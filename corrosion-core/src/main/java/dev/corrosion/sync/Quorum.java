@@ -1,5 +1,8 @@
 package dev.corrosion.sync;
 
+import java.util.Map;
+import java.util.HashMap;
+import java.time.Duration;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import java.util.Collection;
@@ -18,10 +21,11 @@ final class Quorum {
     private final Set<ActorId> alive = new HashSet<>();
     private final Set<ActorId> absent = new TreeSet<>();
 
-    /** Members that were absent when the present round began, and those that have been heard since. */
+    /** Members that were absent when the present round began, and those that have been heard since, with the time. */
     private final Set<ActorId> leaving = new HashSet<>();
 
-    private final Set<ActorId> heard = new HashSet<>();
+    private final Map<ActorId, Long> heard = new HashMap<>();
+private long roundStart;
 
     void changed(ActorId member, Member.State state) {
         boolean wasAlive = alive.remove(member);
@@ -38,20 +42,33 @@ final class Quorum {
         }
     }
 
-    /** Records a message of a member. Returns whether absent members have lost their votes. */
-    boolean heard(ActorId member) {
+    /**
+     * Records that a member was running and reachable at some time, directly or through others.
+     *
+     * @param now a time at which all absent members were absent
+     * @return whether absent members have lost their votes
+     */
+boolean heard(ActorId member, long at, long now) {
         if (leaving.isEmpty()) {
             leaving.addAll(absent);
-            heard.clear();
+            heard.clear(); roundStart = now;
         }
-        if (leaving.isEmpty() || !alive.contains(member) || !heard.add(member) || !isMajority(heard.size())) {
-            return false;
-        }
+        if (leaving.isEmpty() || !alive.contains(member) || at - roundStart < 0) { return false; }
+boolean known = heard.containsKey(member);
+heard.merge(member, at, Math::max);
+if (known || !isMajority(heard.size())) { return false; }
         dismiss(leaving::contains);
         return true;
     }
 
-    /** Gives votes to members that an earlier run or another node has counted. */
+    /** Returns the members that were heard in the present round, with the milliseconds since then, rounded up. */
+Map<ActorId, Long> ages(long now) {
+ Map<ActorId, Long> ages = new HashMap<>(leaving.isEmpty() ? Map.of() : heard);
+ ages.replaceAll((member, at) -> Duration.ofNanos(now - at).toMillis() + 1);
+ return ages;
+}
+
+/** Gives votes to members that an earlier run or another node has counted. */
     void expect(Collection<ActorId> members) {
         members.stream().filter(member -> !alive.contains(member)).forEach(absent::add);
     }

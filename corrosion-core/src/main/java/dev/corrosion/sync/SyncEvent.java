@@ -1,5 +1,6 @@
 package dev.corrosion.sync;
 
+import java.util.function.Predicate;
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
 import java.net.InetSocketAddress;
@@ -17,7 +18,10 @@ public sealed interface SyncEvent {
     /** A link to a peer has been opened, so a request that failed with the last one may succeed now. */
     record Linked(ActorId peer) implements SyncEvent {}
 
-    /** A member is gone. */
+    /** Only these members are compared with from now on, unless there is a reason to ask another. */
+record NeighboursChanged(Predicate<ActorId> neighbours) implements SyncEvent {}
+
+/** A member is gone. */
     record PeerGone(ActorId peer) implements SyncEvent {}
 
     /** A peer has versions that this node lacks. */

@@ -1,5 +1,6 @@
 package dev.corrosion.sync;
 
+import java.util.function.Predicate;
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.sync.SyncEffect.Cancel;
@@ -17,8 +18,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides with which peers to compare ledgers, and which versions to fetch from which peer. It compares with a peer as
- * soon as that appears, with one that has shown missing versions, and with a random one at every interval. Offered
+ * Decides with which peers to compare ledgers, and which versions to fetch from which peer. It compares with a neighbour as
+ * soon as that appears, with any peer that has shown missing versions, and with a random neighbour at every interval. Offered
  * versions are fetched in chunks, oldest first.
  *
  * <p>Each version is requested from one peer at a time: a chunk is a claim that ends with the fetch, or when nothing
@@ -41,7 +42,8 @@ public final class SyncScheduler {
     private final Duration interval;
     private final RandomGenerator random;
     private final Map<ActorId, SyncPeer> peers = new LinkedHashMap<>();
-    private long lastTask;
+    private Predicate<ActorId> neighbours = peer -> true;
+private long lastTask;
 
     public SyncScheduler(Duration interval, RandomGenerator random) {
         this.interval = interval;
@@ -55,7 +57,8 @@ public final class SyncScheduler {
             effects.add(nextTick());
         } else if (event instanceof SyncEvent.PeerUp up) {
             appeared(up.peer(), up.address(), effects);
-        } else if (event instanceof SyncEvent.PeerGone gone) {
+        } else if (event instanceof SyncEvent.NeighboursChanged changed) { neighboursChanged(changed.neighbours());
+} else if (event instanceof SyncEvent.PeerGone gone) {
             drop(peers.remove(gone.peer()), effects);
         } else if (event instanceof SyncEvent.LackNoticed noticed) {
             SyncPeer peer = peers.get(noticed.peer());
@@ -116,12 +119,16 @@ public final class SyncScheduler {
     }
 
     private void appeared(ActorId id, InetSocketAddress address, List<SyncEffect> effects) {
-        SyncPeer peer = new SyncPeer(id, address);
-        peer.wanted = true;
+        SyncPeer peer = new SyncPeer(id, address); peer.wanted = neighbours.test(id);
         drop(peers.put(id, peer), effects);
     }
 
-    private static void drop(@Nullable SyncPeer peer, List<SyncEffect> effects) {
+    private void neighboursChanged(Predicate<ActorId> next) {
+ for (SyncPeer peer : peers.values()) { if (next.test(peer.id) != neighbours.test(peer.id)) { peer.wanted = peer.lacking || next.test(peer.id); } }
+ neighbours = next;
+}
+
+private static void drop(@Nullable SyncPeer peer, List<SyncEffect> effects) {
         if (peer != null && peer.isBusy()) {
             effects.add(new Cancel(peer.task));
         }
@@ -187,7 +194,7 @@ public final class SyncScheduler {
     /** Starts comparisons with up to this many idle peers. */
     private void recruit(int count, long now) {
         List<SyncPeer> idle = new ArrayList<>(peers.values().stream()
-                .filter(peer -> !peer.isBusy() && !peer.wanted && peer.offers.isEmpty() && !peer.isResting(now))
+                .filter(peer -> neighbours.test(peer.id)).filter(peer -> !peer.isBusy() && !peer.wanted && peer.offers.isEmpty() && !peer.isResting(now))
                 .toList());
         for (int i = 0; i < count && !idle.isEmpty(); i++) {
             idle.remove(random.nextInt(idle.size())).wanted = true;
@@ -200,7 +207,7 @@ public final class SyncScheduler {
             if (busy >= MAX_CONCURRENT) {
                 return;
             }
-            if (!peer.isBusy() && !peer.isResting(now) && start(peer, effects, now)) {
+            if ((peer.wanted || !peer.offers.isEmpty()) && !peer.isBusy() && !peer.isResting(now) && start(peer, effects, now)) {
                 busy++;
             }
         }

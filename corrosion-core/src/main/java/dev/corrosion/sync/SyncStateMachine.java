@@ -1,5 +1,6 @@
 package dev.corrosion.sync;
 
+import dev.corrosion.MembershipOptions;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.SyncState;
@@ -148,8 +149,15 @@ public final class SyncStateMachine {
 
     /** Records a message of a member, and returns whether that may change the state. */
     public boolean heard(ActorId member) {
-        return quorum.heard(member);
-    }
+        return quorum.heard(member, updatedAt, updatedAt); }
+
+/** Records the members that a peer has heard, with the milliseconds since then, from its answer to a request at that time. */
+public void heard(Map<ActorId, Long> ages, long askedAt) {
+ ages.forEach((member, age) -> { if (age < retention.toMillis()) { quorum.heard(member, askedAt - Duration.ofMillis(age).toNanos(), updatedAt); } });
+}
+
+/** Returns whether the node is new and has not compared with a member yet. */
+public boolean awaits(ActorId member) { return initial.phase() == SyncPhase.SEARCHING && !initial.hasCompared(member); }
 
     /** Records that the files are damaged, which lasts until the node is opened again. */
     public void damaged(String reason) {
@@ -361,7 +369,7 @@ public final class SyncStateMachine {
         Set<ActorId> known = quorum.absent().isEmpty() ? Set.of() : members.get();
         return new QuorumView(
                 isCurrent(),
-                quorum.absent().stream().filter(known::contains).limit(MAX_TOLD).toList());
+                quorum.absent().stream().filter(known::contains).limit(MAX_TOLD).toList(), facts.sync().members().size() < MembershipOptions.SMALL ? Map.of() : quorum.ages(updatedAt));
     }
 
     /** Returns what must be stored. The time grows in steps of a hundredth of the retention. */

@@ -100,7 +100,8 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
                 guard,
                 tables,
                 () -> DatabaseSize.measure(context.database(), readers));
-        members.addListener(new MemberView.Listener() {
+        members.addNeighbourListener(client::neighboursChanged);
+members.addListener(new MemberView.Listener() {
             @Override
             public void memberChanged(@Nullable MemberRecord before, MemberRecord after) {
                 client.memberChanged(before, after);

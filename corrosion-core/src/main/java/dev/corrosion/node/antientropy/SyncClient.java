@@ -1,5 +1,7 @@
 package dev.corrosion.node.antientropy;
 
+import java.util.HashMap;
+import dev.corrosion.node.runtime.Neighbourhood;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.Timing;
@@ -88,11 +90,14 @@ public final class SyncClient {
     /** Whether this node started with an empty database and has lacked most of each peer since. On the event loop. */
     private boolean joining;
 
+/** Whether the scheduler is limited to the neighbours. On the event loop. */
+private boolean large;
+
     /** Members that are alive or suspect. On the event loop. */
     private final Set<ActorId> present = new HashSet<>();
 
-    /** Running exchanges. On the event loop. */
-    private final Set<Long> running = new HashSet<>();
+    /** Running exchanges, with the times at which they began. On the event loop. */
+private final Map<Long, Long> running = new HashMap<>();
 
     /** @param size returns the size of this database; does not block or fail */
     SyncClient(
@@ -169,8 +174,13 @@ public final class SyncClient {
         loop.execute(() -> handle(new SyncEvent.Linked(peer)));
     }
 
-    /** Handles a membership change. On the event loop. */
-    public void memberChanged(@Nullable MemberRecord before, MemberRecord after) {
+    /** On the event loop. */
+void neighboursChanged(Neighbourhood next) {
+ if (large || next.isLarge()) { large = next.isLarge(); handle(new SyncEvent.NeighboursChanged(large ? next.members()::contains : peer -> true)); }
+}
+
+/** Handles a membership change. On the event loop. */
+    public void memberChanged(@Nullable MemberRecord before, MemberRecord after) { if (after.id().equals(self)) { return; }
         if (!after.isPresent()) {
             if (present.remove(after.id()) && !holdBack.versions().isEmpty()) {
                 queue.submit(new ApplyEvent.PeerGone(after.id()));
@@ -206,7 +216,7 @@ public final class SyncClient {
     /** Ends an exchange, unless it was cancelled. */
     private void end(long task, SyncEvent event) {
         loop.execute(() -> {
-            if (running.remove(task)) {
+            if (running.remove(task) != null) {
                 handle(event);
             }
         });
@@ -224,7 +234,7 @@ public final class SyncClient {
     private void compare(SyncEffect.Compare compare) {
         long begun = counters.timings.now();
         counters.syncRounds.increment();
-        running.add(compare.task());
+        running.put(compare.task(), loop.now());
         compareWith(compare.address(), compare.lacking())
                 .whenComplete((found, failure) -> compared(compare, begun, found, failure));
     }
@@ -268,7 +278,9 @@ public final class SyncClient {
         }
         rows.ask(compare.address());
         boolean tellsQuorum = transport.understands(compare.address(), Feature.QUORUM);
-        progress.compared(compare.peer(), found.phase(), tellsQuorum ? found.quorum() : QuorumView.UNKNOWN, lacking);
+        Long askedAt = running.get(compare.task());
+if (askedAt != null) { progress.heard(found.quorum().heard(), askedAt); }
+progress.compared(compare.peer(), found.phase(), tellsQuorum ? found.quorum() : QuorumView.UNKNOWN, lacking);
         tombstones.compared();
         if (found.epoch() != null) {
             tombstones.offered(found.epoch());
@@ -359,7 +371,7 @@ public final class SyncClient {
     }
 
     private void fetch(SyncEffect.Fetch fetch) {
-        running.add(fetch.task());
+        running.put(fetch.task(), loop.now());
         Map<ActorId, RangeSet> wanted = missing(fetch.wanted());
         if (wanted.isEmpty()) {
             end(fetch.task(), new SyncEvent.Fetched(fetch.task(), fetch.peer(), Map.of()));
@@ -450,7 +462,7 @@ public final class SyncClient {
             return CompletableFuture.completedFuture(fetch.task())
                     .thenComposeAsync(
                             task -> {
-                                if (!running.contains(task)) {
+                                if (!running.containsKey(task)) {
                                     throw new CancellationException("the request was cancelled");
                                 }
                                 handle(new SyncEvent.Progressed(task, fetch.peer()));

@@ -1,5 +1,6 @@
 package dev.corrosion.node.antientropy;
 
+import dev.corrosion.node.runtime.Neighbourhood;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
@@ -49,7 +50,9 @@ public final class SyncProgress {
 
     private static final int LOG_TICKS = 100;
 
-    private final NodeContext context;
+    private record DatedView(QuorumView quorum, long at) {}
+
+private final NodeContext context;
     private final MemberView members;
     private final Applier applier;
     private final SyncStateMachine machine;
@@ -60,7 +63,7 @@ public final class SyncProgress {
     private volatile SyncState state;
     private volatile SyncPhase phase;
     private volatile boolean closed;
-    private volatile QuorumView view = QuorumView.UNKNOWN;
+    private volatile DatedView view = new DatedView(QuorumView.UNKNOWN, 0);
 
     /** This and the following fields are confined to the event loop. */
     private @Nullable SyncClient client;
@@ -148,7 +151,10 @@ public final class SyncProgress {
         }
     }
 
-    /** Records a comparison, with the versions that the peer has and this node lacks. On the event loop. */
+    /** See {@link SyncStateMachine#heard(Map, long)}. On the event loop. */
+void heard(Map<ActorId, Long> ages, long askedAt) { machine.heard(ages, askedAt); }
+
+/** Records a comparison, with the versions that the peer has and this node lacks. On the event loop. */
     void compared(ActorId peer, SyncPhase reached, QuorumView theirs, Map<ActorId, RangeSet> lacking) {
         last = context.clock().instant();
         Set<ActorId> left = theirs.absent().isEmpty() ? Set.of() : ids(member -> member.state() == Member.State.LEFT);
@@ -198,10 +204,8 @@ public final class SyncProgress {
             return;
         }
         machine.received(actor -> context.ledger().of(actor).applied().plus(applier.rejected(actor)));
-        machine.update(
-                facts(client.present(), client.snapshotProgress()),
-                context.loop().now());
-        view = machine.view(() -> ids(member -> true));
+        long now = context.loop().now(); machine.update(facts(client.present(), client.snapshotProgress()), now);
+view = new DatedView(machine.view(() -> ids(member -> true)), now);
         store();
         if (marked && machine.hasFirstCopy()) {
             clearMark();
@@ -295,8 +299,12 @@ public final class SyncProgress {
         if (ticks % COMPARE_TICKS == 0
                 && machine.needsComparison()
                 && !asking.present().isEmpty()) {
-            List<ActorId> peers = asking.present().stream().sorted().toList();
-            asking.lacking(peers.get(ticks / COMPARE_TICKS % peers.size()));
+            Neighbourhood neighbourhood = members.neighbourhood();
+List<ActorId> peers = List.copyOf(neighbourhood.members());
+asking.lacking(peers.get(ticks / COMPARE_TICKS % peers.size()));
+if (context.self().equals(neighbourhood.coordinator()) && peers.stream().noneMatch(machine::awaits)) {
+// New nodes begin a cluster only if no member has data. The coordinator finds that out, and is then the source of the others.
+asking.present().stream().filter(machine::awaits).sorted().forEach(asking::lacking); }
         }
         if (ticks % LOG_TICKS == 0) {
             state.unavailable().ifPresent(reason -> log.info("Clients are refused, because {}", reason));
@@ -343,7 +351,7 @@ public final class SyncProgress {
     }
 
     QuorumView view() {
-        return view;
+        DatedView last = view; return last.quorum().heard().isEmpty() ? last.quorum() : last.quorum().after(Duration.ofNanos(context.loop().now() - last.at()).toMillis() + 1);
     }
 
     public SyncState state() {

@@ -1,5 +1,8 @@
 package dev.corrosion.node.members;
 
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import dev.corrosion.node.runtime.Neighbourhood;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.feature.Software;
@@ -70,7 +73,7 @@ public final class Membership implements MemberView {
     /** Log lines about state changes in each {@link RateLimitedLog#QUIET}: enough for a large cluster that starts. */
     static final int MAX_LINES = 1000;
 
-    private record Shown(MemberRecord record, Member member) {}
+    
 
     private record Conflict(InetSocketAddress address, long since, long lastSeen) {}
 
@@ -82,6 +85,7 @@ public final class Membership implements MemberView {
     private final Clock clock;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Swim swim;
+private final NeighbourLinks links;
     private final IncarnationCheck plausible;
     private final MemberRuns runs;
     private final PeerQuota inbox;
@@ -90,7 +94,7 @@ public final class Membership implements MemberView {
     private final RateLimitedLog warnings;
 
     /** Members shown by {@link #members} and {@link #published}, updated with each effect of the state machine. */
-    private final Map<ActorId, Shown> shown = new TreeMap<>();
+    private final MemberList shown = new MemberList();
 
     private final List<SwimEffect.MemberChanged> untold = new ArrayList<>();
 
@@ -122,8 +126,7 @@ public final class Membership implements MemberView {
         this.connectivity = new ConnectivityWarnings(loop, clock, transport, seeds, new ConnectivityWarnings.Members() {
             @Override
             public @Nullable MemberRecord find(ActorId id) {
-                Shown known = shown.get(id);
-                return known == null ? null : known.record();
+                return shown.find(id);
             }
 
             @Override
@@ -131,7 +134,8 @@ public final class Membership implements MemberView {
                 return members;
             }
         });
-        this.lines = new RateLimitedLog(log, MAX_LINES, loop::now);
+        this.links = new NeighbourLinks(context.self(), loop, to -> transport.sendDatagram(to, Wire.payload(new SwimPacket(self, new SwimPacket.Gossip(), List.of()))));
+this.lines = new RateLimitedLog(log, MAX_LINES, loop::now);
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
         this.swim = new Swim(
                 new SwimConfig(context.options().membership(), Transport.MAX_DATAGRAM_BYTES),
@@ -262,6 +266,10 @@ public final class Membership implements MemberView {
         listeners.add(listener);
     }
 
+@Override public void addNeighbourListener(Consumer<Neighbourhood> listener) { links.addListener(listener); }
+
+@Override public Neighbourhood neighbourhood() { return links.current(); }
+
     @Override
     public List<MemberRecord> members() {
         return members;
@@ -342,12 +350,12 @@ public final class Membership implements MemberView {
 
     /** Tells a present member the other runs under its actor ID at once; returns whether it is present. On the event loop. */
     public boolean tellOtherRuns(ActorId id) {
-        Shown known = shown.get(id);
-        if (known == null || !known.record().isPresent()) {
+        MemberRecord known = shown.find(id);
+        if (known == null || !known.isPresent()) {
             return false;
         }
-        List<Rumor> others = runs.otherRuns(known.record()).map(Rumor::new).toList();
-        ask(known.record().address(), new SwimPacket(self, new SwimPacket.Ping(0, id), others));
+        List<Rumor> others = runs.otherRuns(known).map(Rumor::new).toList();
+        ask(known.address(), new SwimPacket(self, new SwimPacket.Ping(0, id), others));
         return true;
     }
 
@@ -367,7 +375,7 @@ public final class Membership implements MemberView {
             if (effect instanceof SwimEffect.Answer answer && unanswered != null && from != null) {
                 ExchangeResponder responder = unanswered;
                 unanswered = null;
-                byte[] bytes = Wire.encode(withSoftware(complete.apply(answer.message())), from.software());
+                byte[] bytes = Wire.encode(shown.withSoftware(complete.apply(answer.message())), from.software());
                 // A failure means that the peer is gone.
                 responder.send(bytes).whenComplete((sent, failure) -> responder.end());
             } else {
@@ -388,63 +396,38 @@ public final class Membership implements MemberView {
         return message instanceof PushPull view ? view.from() : ((SwimPacket) message).from();
     }
 
-    /** Stores the software versions in a message: that of the peer, and in a full view those of other members. */
+    /** Stores the software versions in a message: that of the peer, and those of other members. */
     private void updateSoftware(Peer from, Message message) {
         setSoftware(sender(message), from.software().version());
         if (message instanceof PushPull view) {
-            view.members().stream()
-                    .filter(member -> software(member) == null)
-                    .forEach(member -> setSoftware(member, view.software().get(member.id())));
-        }
-    }
+            learnSoftware(view.members().stream(), view.software());
+} else if (message instanceof SwimPacket packet && !packet.software().isEmpty()) { learnSoftware(packet.gossip().stream().map(Rumor::member), packet.software()); } }
 
-    private void setSoftware(MemberRecord member, @Nullable String software) {
-        Shown known = shown.get(member.id());
-        if (software != null
-                && known != null
-                && known.record().startedAt() == member.startedAt()
-                && !software.equals(known.member().software())) {
-            show(known.record(), software);
-        }
-    }
+private void learnSoftware(Stream<MemberRecord> named, Map<ActorId, String> software) {
+ named.filter(member -> shown.software(member) == null).forEach(member -> setSoftware(member, software.get(member.id())));
+}
 
-    /** Returns the version of the software in that run of a member; null if it is not known. */
-    private @Nullable String software(MemberRecord member) {
-        Shown known = shown.get(member.id());
-        return known != null && known.record().startedAt() == member.startedAt()
-                ? known.member().software()
-                : null;
-    }
+private void setSoftware(MemberRecord member, @Nullable String software) {
+ MemberRecord known = shown.find(member.id());
+ if (software != null && known != null && known.startedAt() == member.startedAt() && !software.equals(shown.software(known))) { show(known, software); }
+}
 
-    private Message withSoftware(Message message) {
-        if (!(message instanceof PushPull view)) {
-            return message;
-        }
-        Map<ActorId, String> software = new HashMap<>();
-        for (MemberRecord member : view.members()) {
-            String version = software(member);
-            if (version != null) {
-                software.put(member.id(), version);
-            }
-        }
-        return new PushPull(view.from(), view.digest(), view.members(), software);
-    }
-
-    private void show(MemberRecord member, @Nullable String software) {
+private void show(MemberRecord member, @Nullable String software) {
         journal.put(member, software, clock.millis());
         runs.saw(member);
-        shown.put(member.id(), new Shown(member, member.toMember(software)));
+        shown.put(member, software);
         stale = true;
     }
 
-    private void carryOut(SwimEffect effect) {
+    @SuppressWarnings("FutureReturnValueIgnored") // the transport keeps the round trip of a probe
+private void carryOut(SwimEffect effect) {
         if (effect instanceof SwimEffect.Send send) {
-            transport.sendDatagram(send.to(), Wire.payload(send.packet()));
+            transport.sendDatagram(send.to(), neighbourhood().isLarge() ? shown.encodeWithSoftware(send.packet()) : Wire.payload(send.packet())); } else if (effect instanceof SwimEffect.Measure measure) { transport.probe(measure.address());
         } else if (effect instanceof SwimEffect.StreamPing ping) {
             ask(ping.to(), ping.packet());
         } else if (effect instanceof SwimEffect.Exchange exchange) {
-            if (seeds.mayContact(exchange.with()) || isPresentAt(exchange.with())) {
-                ask(exchange.with(), withSoftware(exchange.view()));
+            if (seeds.mayContact(exchange.with()) || shown.isPresentAt(exchange.with())) {
+                ask(exchange.with(), shown.withSoftware(exchange.view()));
             }
         } else if (effect instanceof SwimEffect.StartTimer timer) {
             loop.schedule(timer.delay(), () -> handle(new SwimEvent.TimerFired(timer.timer())));
@@ -467,11 +450,7 @@ public final class Membership implements MemberView {
         }
     }
 
-    private boolean isPresentAt(InetSocketAddress address) {
-        return shown.values().stream()
-                .map(Shown::record)
-                .anyMatch(member -> member.isPresent() && member.address().equals(address));
-    }
+    
 
     private void selfChanged(MemberRecord after) {
         MemberRecord before = self;
@@ -563,7 +542,7 @@ public final class Membership implements MemberView {
             lines.info(
                     "Member {} ({}) at {} is {}", after.name(), after.id().shortId(), after.address(), after.state());
         }
-        show(after, software(after));
+        show(after, shown.software(after));
         untold.add(changed);
     }
 
@@ -573,8 +552,7 @@ public final class Membership implements MemberView {
             return;
         }
         stale = false;
-        members = shown.values().stream().map(Shown::record).toList();
-        view = shown.values().stream().map(Shown::member).toList();
+        members = shown.records(); view = shown.members(); links.update(self, members, swim.neighbours());
         published.tryEmitNext(view).orThrow();
         List<SwimEffect.MemberChanged> news = List.copyOf(untold);
         untold.clear();

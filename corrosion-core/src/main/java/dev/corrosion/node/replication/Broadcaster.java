@@ -50,19 +50,19 @@ public final class Broadcaster {
     /** Received bytes that may wait for the event loop before the peer is held back. */
     private static final long MAX_AHEAD_BYTES = 1L << 20;
 
-    private final ActorId self;
+    
     private final EventLoop loop;
     private final Transport transport;
     private final ApplyQueue queue;
     private final NodeCounters counters;
-    private final MemberView members;
+    
     private final Broadcast broadcast;
     private final WriteGuard guard;
     private final Predicate<ReceivedVersions> mergeable;
     private final Supplier<Horizon> horizons;
     private final Consumer<ActorId> lacking;
     private final RateLimitedLog warnings;
-    private Topology topology;
+    
     private Horizon horizon = Horizon.NONE;
 
     /** Completes when there is room for further messages after the last delivery. */
@@ -87,24 +87,22 @@ public final class Broadcaster {
             Predicate<ReceivedVersions> mergeable,
             Supplier<Horizon> horizons,
             Consumer<ActorId> lacking) {
-        this.self = context.self();
+        
         this.loop = context.loop();
         this.transport = context.transport();
         this.queue = queue;
         this.counters = context.counters();
-        this.members = members;
+        
         this.guard = guard;
         this.mergeable = mergeable;
         this.horizons = horizons;
         this.lacking = lacking;
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
-        this.topology = Topology.empty(options);
-        this.broadcast = new Broadcast(
-                self,
+        
+        this.broadcast = new Broadcast(context.self(),
                 options,
-                (actor, version) -> context.ledger().of(actor).contains(version),
-                context.host().newRandom());
-        members.addListener((before, after) -> membersChanged());
+                (actor, version) -> context.ledger().of(actor).contains(version));
+        members.addNeighbourListener(neighbourhood -> handle(new BroadcastEvent.ViewChanged(neighbourhood.routes())));
     }
 
     /**
@@ -206,19 +204,7 @@ public final class Broadcaster {
         loop.execute(() -> handle(new BroadcastEvent.Shed(to)));
     }
 
-    /** Updates the broadcast trees. On the event loop. */
-    private void membersChanged() {
-        String own = members.region();
-        List<BroadcastPeer> places = new ArrayList<>();
-        places.add(new BroadcastPeer(self, transport.address(), own));
-        for (MemberRecord member : members.members()) {
-            if (member.isPresent()) {
-                places.add(new BroadcastPeer(member.id(), member.address(), member.region()));
-            }
-        }
-        topology = topology.of(places);
-        handle(new BroadcastEvent.ViewChanged(topology, own));
-    }
+    
 
     /** Returns the load of the queue of outgoing changes, for all peers together. Any thread. */
     public NodeActivity.Queue outbox() {

@@ -1,5 +1,7 @@
 package dev.corrosion.node.runtime;
 
+import java.util.Set;
+import java.util.function.Consumer;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.MemberRecord;
@@ -48,7 +50,18 @@ public interface MemberView {
     /** Registers a listener. Listeners are called in the order of their registration, which must end before the node starts. */
     void addListener(Listener listener);
 
-    default Optional<MemberRecord> find(ActorId id) {
+    Neighbourhood neighbourhood();
+
+/** Registers a listener that is called on the event loop when the present members change, before any {@link Listener}. */
+void addNeighbourListener(Consumer<Neighbourhood> listener);
+
+/** Returns the present members to which this node keeps links, ordered by ID. */
+default List<MemberRecord> neighbours() {
+ Set<ActorId> ids = neighbourhood().members();
+ return members().stream().filter(member -> member.isPresent() && ids.contains(member.id())).toList();
+}
+
+default Optional<MemberRecord> find(ActorId id) {
         return members().stream().filter(member -> member.id().equals(id)).findFirst();
     }
 }

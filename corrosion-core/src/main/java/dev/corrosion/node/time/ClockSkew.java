@@ -84,8 +84,7 @@ public final class ClockSkew {
     private void meet(MemberRecord member) {
         if (offsets.isEmpty()
                 && member.state() == Member.State.ALIVE
-                && present().equals(List.of(member))
-                && isNeeded()) {
+                && isNeeded() && present().equals(List.of(member))) {
             measure(member);
         }
     }
@@ -109,7 +108,7 @@ public final class ClockSkew {
 
     @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
     private void tick() {
-        List<MemberRecord> present = present();
+        List<MemberRecord> present = neighbours();
         for (ActorId member : List.copyOf(offsets.keySet())) {
             if (present.stream().noneMatch(one -> one.id().equals(member))) {
                 forget(member);
@@ -122,7 +121,10 @@ public final class ClockSkew {
         context.loop().schedule(INTERVAL, this::tick);
     }
 
-    /** Returns the other members that are alive or suspect, ordered by ID. */
+    /** Returns the members that can be asked without a handshake. */
+List<MemberRecord> neighbours() { return members.neighbours(); }
+
+/** Returns the other members that are alive or suspect, ordered by ID. */
     List<MemberRecord> present() {
         return members.members().stream()
                 .filter(MemberRecord::isPresent)

@@ -170,7 +170,7 @@ public final class RowExpiry {
         if (due.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<Void> checked = check(present);
+        CompletableFuture<Void> checked = check(clocks.neighbours());
         return CompletableFuture.allOf(due.stream()
                 .map(table -> checked.thenCompose(
                                 safe -> delete(table, before, context.loop().now()))

@@ -1,5 +1,6 @@
 package dev.corrosion.node.tombstones;
 
+import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.crdt.replica.Replica;
@@ -104,6 +105,9 @@ public final class TombstoneCollector {
 
         /** Local rows were recorded again, as this version, which is committed and must now be published. */
         void recorded(long version);
+
+/** A member must be shown the ledger of this node. */
+void compareWith(ActorId member);
     }
 
     private final NodeContext context;
@@ -120,6 +124,7 @@ public final class TombstoneCollector {
     private final TombstoneRule rule;
     private final RateLimitedLog partings;
     private final HorizonMismatches lacks;
+private final CoordinatorReports reports;
     private final AtomicLong returns = new AtomicLong();
 
     /** Members that need a snapshot of this side. */
@@ -170,7 +175,8 @@ public final class TombstoneCollector {
         this.retention = context.options().tombstoneRetention();
         this.grace = retention.compareTo(LONGEST_GRACE) < 0 ? retention : LONGEST_GRACE;
         this.lacks = new HorizonMismatches(grace);
-        this.completePeerAt = loop.now();
+        this.reports = new CoordinatorReports(retention);
+this.completePeerAt = loop.now();
         this.members = members;
         this.partings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
         this.known = HorizonFingerprint.of(state.horizon());
@@ -199,14 +205,21 @@ public final class TombstoneCollector {
     private void scheduleNext() {
         loop.schedule(pause(), () -> {
             returning.removeIf(peer -> members.find(peer).isEmpty());
-            keepFirstEpoch();
+            keepFirstEpoch(); report();
             beginGeneration();
             collect();
             scheduleNext();
         });
     }
 
-    private Listener listener() {
+    private void report() {
+ otherCoordinator().filter(coordinator -> reports.isDue(coordinator, rule.horizon(), ledger.snapshot(), loop.now())).ifPresent(coordinator -> listener().compareWith(coordinator.id()));
+}
+
+/** Is empty if the cluster is small, or if this node is the coordinator. */
+private Optional<MemberRecord> otherCoordinator() { return Optional.ofNullable(members.neighbourhood().coordinator()).flatMap(members::find); }
+
+private Listener listener() {
         return Objects.requireNonNull(listener, "not started");
     }
 
@@ -521,7 +534,8 @@ public final class TombstoneCollector {
     }
 
     private @Nullable Map<ActorId, Long> collectable() {
-        return rule.collectable(members(), ledger.snapshot(), clock.millis());
+        Map<ActorId, Long> point = rule.collectable(members(), ledger.snapshot(), clock.millis());
+return point == null && otherCoordinator().isPresent() ? rule.collectedByOthers(members(), clock.millis()) : point;
     }
 
     private TombstoneEpoch beginEpoch() {

@@ -1,5 +1,6 @@
 package dev.corrosion.node.tombstones;
 
+import java.util.TreeMap;
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
@@ -181,7 +182,18 @@ final class TombstoneRule {
         return over ? epoch.point() : null;
     }
 
-    /** Records whether a peer forgets actors, which the first release does not. */
+    /**
+     * Returns the part of the point that lies below the horizon, if the epoch is old enough; otherwise null. The node that has moved the
+     * horizon has seen all members pass it, and no changes come from a node that has not (G3).
+     */
+synchronized @Nullable Map<ActorId, Long> collectedByOthers(MemberPresence known, long nowMillis) {
+ if (!known.current() || nowMillis - epoch.startedAt() < retentionMillis) { return null; }
+ Map<ActorId, Long> point = new TreeMap<>(epoch.point());
+ point.replaceAll((actor, version) -> Math.min(version, horizon.versions().getOrDefault(actor, 0L)));
+ return point;
+}
+
+/** Records whether a peer forgets actors, which the first release does not. */
     synchronized void met(ActorId peer, boolean forgets) {
         if (forgets) {
             forgetting.add(peer);

@@ -96,7 +96,7 @@ public final class Verifier {
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes continue, and the failure was logged
     private void begin() {
         List<MemberRecord> present =
-                members.members().stream().filter(MemberRecord::isPresent).toList();
+                members.neighbours();
         if (present.isEmpty()) {
             scheduleNext();
             return;

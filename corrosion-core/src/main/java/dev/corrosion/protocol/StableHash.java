@@ -1,21 +1,21 @@
-package dev.corrosion.broadcast;
+package dev.corrosion.protocol;
 
 import dev.corrosion.ActorId;
 import java.util.UUID;
 
 /** Pseudo-random numbers that all nodes compute alike (the finalizer of SplitMix64). */
-final class StableHash {
+public final class StableHash {
 
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
     private StableHash() {}
 
-    static long of(ActorId id) {
+    public static long of(ActorId id) {
         UUID value = id.value();
         return mix(value.getMostSignificantBits() + mix(value.getLeastSignificantBits()));
     }
 
-    static long of(long hash, long salt) {
+    public static long of(long hash, long salt) {
         return mix(hash + (salt + 1) * GOLDEN);
     }
 

@@ -1,0 +1,118 @@
+package dev.corrosion.broadcast;
+
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Collection;
+import java.util.Arrays;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import dev.corrosion.ActorId;
+/**
+ * The peers to which one member sends versions and announcements. In a large cluster, these are its neighbours on the rings of its
+ * region, and the far ends of its bridges. A bridge is a link between two regions. Not thread-safe.
+ */
+public final class Routes {
+
+    /** Average number of bridges of a member above which two regions make do with fewer bridges. */
+    private static final int BRIDGES_PER_MEMBER = 6;
+
+    private final ActorId self;
+    private final boolean direct;
+    private final Region region;
+    private final int index;
+    private final int[] adjacent;
+
+    /** The far ends of the bridges; all other members if the cluster is small. */
+    private final List<BroadcastPeer> remote = new ArrayList<>();
+
+    private final List<BroadcastPeer> firstAnnounced;
+    private final List<BroadcastPeer> secondAnnounced;
+
+    Routes(ActorId self, Collection<Region> regions, boolean direct, int maxBridges) {
+        this.self = self;
+        this.region = regions.stream().filter(one -> one.contains(self)).findFirst().orElseGet(() -> new Region("", List.of()));
+        this.index = region.rings().indexOf(self);
+        this.direct = direct || index < 0;
+        if (this.direct) {
+            remote.addAll(others(regions.stream().flatMap(one -> one.members().stream())));
+            adjacent = new int[0];
+            firstAnnounced = List.of();
+            secondAnnounced = List.of();
+            return;
+        }
+        adjacent = Arrays.stream(region.rings().adjacent(index)).filter(other -> other != index).distinct().toArray();
+        for (Region other : regions) {
+            if (!other.equals(region)) {
+                int smaller = Math.min(region.members().size(), other.members().size());
+                int affordable = Math.max(1, smaller * BRIDGES_PER_MEMBER / (regions.size() - 1));
+                addBridge(other, Math.min(Math.min(maxBridges, smaller), affordable));
+            }
+        }
+        firstAnnounced = others(Stream.of(next(0), next(1)));
+        // The successors in the whole cluster form one cycle, so a version reaches a region whose bridges have all failed.
+        secondAnnounced = others(Stream.of(next(2), successor(regions)).filter(peer -> !firstAnnounced.contains(peer)));
+    }
+
+    private void addBridge(Region other, int count) {
+        int rank = region.gateways(other, count).indexOf(region.members().get(index));
+        if (rank >= 0) {
+            remote.add(other.gateways(region, count).get(rank));
+        }
+    }
+
+    private BroadcastPeer next(int ring) {
+        return region.members().get(region.rings().next(index, ring, 1));
+    }
+
+    private BroadcastPeer successor(Collection<Region> regions) {
+        return regions.stream()
+                .map(one -> one.members().get(Math.abs(one.rings().indexOf(self) + 1) % one.members().size()))
+                .min(Comparator.comparing((BroadcastPeer peer) -> peer.id().compareTo(self) <= 0).thenComparing(BroadcastPeer::id))
+                .orElseThrow();
+    }
+
+    private List<BroadcastPeer> others(Stream<BroadcastPeer> peers) {
+        return peers.filter(peer -> !peer.id().equals(self)).distinct().toList();
+    }
+
+    /** Returns all peers to which this member may send without being asked. */
+    public List<BroadcastPeer> peers() {
+        return others(Stream.of(Arrays.stream(adjacent).mapToObj(region.members()::get), remote.stream(), secondAnnounced.stream())
+                .flatMap(Function.identity()));
+    }
+
+    /** Returns whether origins send to all members directly. */
+    boolean isDirect() {
+        return direct;
+    }
+
+    boolean isNear(ActorId member) {
+        return region.contains(member);
+    }
+
+    /** Returns the peers that get the versions of an origin from this member. Only the origin's region uses its bridges. */
+    List<BroadcastPeer> targets(ActorId origin) {
+        if (direct) {
+            return origin.equals(self) ? remote : List.of();
+        }
+        List<BroadcastPeer> targets = new ArrayList<>(isNear(origin) ? remote : List.of());
+        RegionTree tree = region.treeOf(origin);
+        for (int other : adjacent) {
+            if (tree.connects(index, other)) {
+                targets.add(region.members().get(other));
+            }
+        }
+        return targets;
+    }
+
+    /** Returns the peers that are told of a new version soon. */
+    List<BroadcastPeer> firstAnnounced() {
+        return firstAnnounced;
+    }
+
+    /** Returns the peers that are told a little later. */
+    List<BroadcastPeer> secondAnnounced() {
+        return secondAnnounced;
+    }
+}

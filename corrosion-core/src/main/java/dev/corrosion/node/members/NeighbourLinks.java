@@ -1,0 +1,87 @@
+package dev.corrosion.node.members;
+
+import dev.corrosion.broadcast.Routes;
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.Comparator;
+import java.util.Collections;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.time.Duration;
+import java.net.InetSocketAddress;
+import dev.corrosion.ActorId;
+import dev.corrosion.MembershipOptions;
+import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.broadcast.Topology;
+import dev.corrosion.broadcast.BroadcastPeer;
+import dev.corrosion.broadcast.BroadcastOptions;
+import dev.corrosion.node.runtime.EventLoop;
+import dev.corrosion.node.runtime.Neighbourhood;
+/** Computes the {@link Neighbourhood} from the members, and keeps its links open. Event loop only, except for {@link #current}. */
+final class NeighbourLinks {
+
+    /** A link closes after 30 s without a packet, and earlier versions do not accept a longer time. */
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(20);
+
+    private final EventLoop loop;
+    private final Consumer<InetSocketAddress> keepAlive;
+    private final List<Consumer<Neighbourhood>> listeners = new ArrayList<>();
+    private Topology topology = Topology.empty(BroadcastOptions.DEFAULT);
+    private List<BroadcastPeer> present = List.of();
+    private List<InetSocketAddress> kept = List.of();
+    private boolean ticking;
+    private volatile Neighbourhood current;
+
+    /** @param keepAlive sends any packet to an address */
+    NeighbourLinks(ActorId self, EventLoop loop, Consumer<InetSocketAddress> keepAlive) {
+        this.loop = loop;
+        this.keepAlive = keepAlive;
+        this.current = new Neighbourhood(Set.of(), topology.routesOf(self), null);
+    }
+
+    Neighbourhood current() {
+        return current;
+    }
+
+    void addListener(Consumer<Neighbourhood> listener) {
+        listeners.add(listener);
+    }
+
+    /** @param ofMembership the members with which this node exchanges probes and rumors */
+    void update(MemberRecord self, List<MemberRecord> members, List<MemberRecord> ofMembership) {
+        List<BroadcastPeer> now = Stream.concat(members.stream().filter(MemberRecord::isPresent), Stream.of(self))
+                .map(member -> new BroadcastPeer(member.id(), member.address(), member.region()))
+                .toList();
+        if (now.equals(present)) {
+            return;
+        }
+        present = now;
+        topology = topology.of(now);
+        Routes routes = topology.routesOf(self.id());
+        TreeMap<ActorId, InetSocketAddress> neighbours = new TreeMap<>();
+        ofMembership.forEach(member -> neighbours.put(member.id(), member.address()));
+        routes.peers().forEach(peer -> neighbours.put(peer.id(), peer.address()));
+        ActorId coordinator = now.size() > MembershipOptions.SMALL
+                ? Collections.min(now, Comparator.comparing(BroadcastPeer::id)).id()
+                : null;
+        current = new Neighbourhood(Collections.unmodifiableSet(neighbours.keySet()), routes, coordinator);
+        // Being neighbours is mutual, so one end of each link suffices.
+        kept = List.copyOf(neighbours.tailMap(self.id()).values());
+        scheduleKeepAlive();
+        listeners.forEach(listener -> listener.accept(current));
+    }
+
+    /** The probes of a small cluster use each link often enough. */
+    private void scheduleKeepAlive() {
+        if (!ticking && current.isLarge()) {
+            ticking = true;
+            loop.schedule(KEEP_ALIVE, () -> {
+                ticking = false;
+                kept.forEach(keepAlive);
+                scheduleKeepAlive();
+            });
+        }
+    }
+}
