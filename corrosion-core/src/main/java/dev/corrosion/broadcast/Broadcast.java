@@ -17,8 +17,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Broadcasts versions along trees that every node computes from its view of the members. A version spreads in the
@@ -135,8 +133,9 @@ public final class Broadcast {
 
     private void committed(OutgoingVersion item, long now) {
         recent.add(item);
-        routes.targets(self).forEach(place -> outbox.own(place.address(), item));
-        tell(item.id(), now);
+        List<BroadcastPeer> targets = routes.targets(self);
+        targets.forEach(place -> outbox.own(place.address(), item));
+        tell(item.id(), targets, now);
     }
 
     private void received(BroadcastEvent.Received received, long now) {
@@ -202,14 +201,22 @@ public final class Broadcast {
     /** Forwards a version and announces it. */
     private void spread(OutgoingVersion item, ActorId from, long now) {
         ActorId origin = item.id().actor();
-        for (BroadcastPeer peer : routes.targets(origin)) { if (!peer.id().equals(origin) && !peer.id().equals(from)) { outbox.relay(peer.address(), item);
+        List<BroadcastPeer> targets = routes.targets(origin);
+        for (BroadcastPeer peer : targets) {
+            if (!peer.id().equals(origin) && !peer.id().equals(from)) {
+                outbox.relay(peer.address(), item);
             }
         }
-        tell(item.id(), now);
+        tell(item.id(), targets, now);
     }
 
-    private void tell(VersionId id, long now) {
-        if (!routes.isDirect()) { digests.add(id, now); } }
+    private void tell(VersionId id, List<BroadcastPeer> targets, long now) {
+        for (BroadcastPeer peer : routes.announced()) {
+            if (!targets.contains(peer)) {
+                digests.add(peer.address(), id, now);
+            }
+        }
+    }
 
     private void announced(BroadcastEvent.Received received, Have have, long now) {
         boolean near = routes.isNear(received.from());
@@ -219,7 +226,7 @@ public final class Broadcast {
             }
             long patience =
                     near ? options.patience().toNanos() : options.farPatience().toNanos();
-            
+
             missing.announced(id, received.address(), patience, near ? RETRY_NANOS : FAR_RETRY_NANOS, now);
         }
         missing.ask(outbox, now);
@@ -229,7 +236,7 @@ public final class Broadcast {
         if (now >= armed) {
             armed = MissingVersions.NEVER;
         }
-        digests.tell(routes, outbox, now);
+        digests.tell(outbox, now);
         missing.ask(outbox, now);
         if (now >= headsAt) {
             passOnHeads(now);

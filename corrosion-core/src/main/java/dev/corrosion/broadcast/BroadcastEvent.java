@@ -9,7 +9,7 @@ import java.net.InetSocketAddress;
 public sealed interface BroadcastEvent {
 
     /** The present members have changed. */
-record ViewChanged(Routes routes) implements BroadcastEvent {}
+    record ViewChanged(Routes routes) implements BroadcastEvent {}
 
     /** A local version was committed that fits a frame. */
     record Committed(VersionPart part) implements BroadcastEvent {}

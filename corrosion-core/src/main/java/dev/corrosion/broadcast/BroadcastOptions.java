@@ -8,8 +8,7 @@ import java.time.Duration;
  *
  * @param directMembers cluster size up to which the origin sends to everybody
  * @param bridges most links between two regions
- * @param digestDelay delay after new versions until two neighbours are informed
- * @param secondDigestDelay delay until two more are informed
+ * @param digestDelay delay after new versions until neighbours are informed
  * @param patience time for an announced version to arrive before it is requested, within the region
  * @param farPatience the same for versions announced by another region
  * @param bytesPerSecond limit of the changes sent by this node
@@ -23,7 +22,6 @@ public record BroadcastOptions(
         int directMembers,
         int bridges,
         Duration digestDelay,
-        Duration secondDigestDelay,
         Duration patience,
         Duration farPatience,
         long bytesPerSecond,
@@ -37,7 +35,6 @@ public record BroadcastOptions(
             16,
             3,
             Duration.ofMillis(20),
-            Duration.ofMillis(40),
             Duration.ofMillis(10),
             Duration.ofMillis(100),
             64L << 20,
@@ -67,7 +64,6 @@ public record BroadcastOptions(
                 directMembers,
                 bridges,
                 digestDelay,
-                secondDigestDelay,
                 patience,
                 farPatience,
                 rate,
@@ -83,7 +79,6 @@ public record BroadcastOptions(
                 directMembers,
                 bridges,
                 digestDelay,
-                secondDigestDelay,
                 patience,
                 farPatience,
                 bytesPerSecond,

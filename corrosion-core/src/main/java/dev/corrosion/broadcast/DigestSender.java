@@ -1,58 +1,43 @@
 package dev.corrosion.broadcast;
 
-import dev.corrosion.ActorId;
 import dev.corrosion.protocol.Have;
 import dev.corrosion.protocol.VersionId;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
 
-/**
- * Announces received versions to two neighbours soon, and to up to two more a little later. Nothing is sent when nothing is new.
- */
+/** Announces new versions to a few neighbours after a short delay. Nothing is sent when nothing is new. */
 final class DigestSender {
 
-    
-    private final long firstDelay;
-    private final long secondDelay;
-    
-    private final List<VersionId> first = new ArrayList<>();
-    private final List<VersionId> second = new ArrayList<>();
-    private long firstAt = MissingVersions.NEVER;
-    private long secondAt = MissingVersions.NEVER;
+    private final long delay;
+    private final Map<InetSocketAddress, List<VersionId>> waiting = new LinkedHashMap<>();
+    private long due = MissingVersions.NEVER;
 
     DigestSender(BroadcastOptions options) {
-        this.firstDelay = options.digestDelay().toNanos();
-        this.secondDelay = options.secondDigestDelay().toNanos();
-        
+        this.delay = options.digestDelay().toNanos();
     }
 
     /** Adds a version. Beyond the limit of a digest, versions are left to anti-entropy. */
-    void add(VersionId id, long now) {
-        if (first.size() < Have.MAX_VERSIONS) {
-            first.add(id);
-            firstAt = Math.min(firstAt, now + firstDelay);
-        }
-        if (second.size() < Have.MAX_VERSIONS) {
-            second.add(id);
-            secondAt = Math.min(secondAt, now + secondDelay);
+    void add(InetSocketAddress to, VersionId id, long now) {
+        List<VersionId> digest = waiting.computeIfAbsent(to, peer -> new ArrayList<>());
+        if (digest.size() < Have.MAX_VERSIONS) {
+            digest.add(id);
+            due = Math.min(due, now + delay);
         }
     }
 
-    /** Sends the digests that are due. */
-    void tell(Routes routes, SendQueues outbox, long now) {
-        if (now >= firstAt) {
-            firstAt = MissingVersions.NEVER;
-            routes.firstAnnounced().forEach(peer -> outbox.have(peer.address(), first)); first.clear();
-        }
-        if (now >= secondAt) {
-            secondAt = MissingVersions.NEVER;
-            routes.secondAnnounced().forEach(peer -> outbox.have(peer.address(), second)); second.clear();
+    /** Sends the digests if they are due. */
+    void tell(SendQueues outbox, long now) {
+        if (now >= due) {
+            due = MissingVersions.NEVER;
+            waiting.forEach(outbox::have);
+            waiting.clear();
         }
     }
 
     long wake() {
-        return Math.min(firstAt, secondAt);
+        return due;
     }
 }

@@ -1,7 +1,8 @@
 package dev.corrosion.broadcast;
 
-import java.util.Arrays;
 import dev.corrosion.protocol.Rings;
+import java.util.Arrays;
+
 /**
  * A spanning tree of a region, found by breadth-first search over its {@link Rings}. All trees of a region therefore share the same
  * few links. The tree has no direction: a version enters at any member, or at several, and spreads along all edges.
@@ -10,11 +11,10 @@ final class RegionTree {
 
     private static final int UNREACHED = -1;
 
-    
     private final int[] parents;
 
     RegionTree(Rings rings, int root) {
-        
+
         this.parents = new int[rings.size()];
         Arrays.fill(parents, UNREACHED);
         parents[root] = root;

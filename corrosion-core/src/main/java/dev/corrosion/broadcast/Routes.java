@@ -1,13 +1,14 @@
 package dev.corrosion.broadcast;
 
-import java.util.List;
+import dev.corrosion.ActorId;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Collection;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import dev.corrosion.ActorId;
+
 /**
  * The peers to which one member sends versions and announcements. In a large cluster, these are its neighbours on the rings of its
  * region, and the far ends of its bridges. A bridge is a link between two regions. Not thread-safe.
@@ -26,22 +27,26 @@ public final class Routes {
     /** The far ends of the bridges; all other members if the cluster is small. */
     private final List<BroadcastPeer> remote = new ArrayList<>();
 
-    private final List<BroadcastPeer> firstAnnounced;
-    private final List<BroadcastPeer> secondAnnounced;
+    private final List<BroadcastPeer> announced;
 
     Routes(ActorId self, Collection<Region> regions, boolean direct, int maxBridges) {
         this.self = self;
-        this.region = regions.stream().filter(one -> one.contains(self)).findFirst().orElseGet(() -> new Region("", List.of()));
+        this.region = regions.stream()
+                .filter(one -> one.contains(self))
+                .findFirst()
+                .orElseGet(() -> new Region("", List.of()));
         this.index = region.rings().indexOf(self);
         this.direct = direct || index < 0;
         if (this.direct) {
             remote.addAll(others(regions.stream().flatMap(one -> one.members().stream())));
             adjacent = new int[0];
-            firstAnnounced = List.of();
-            secondAnnounced = List.of();
+            announced = List.of();
             return;
         }
-        adjacent = Arrays.stream(region.rings().adjacent(index)).filter(other -> other != index).distinct().toArray();
+        adjacent = Arrays.stream(region.rings().adjacent(index))
+                .filter(other -> other != index)
+                .distinct()
+                .toArray();
         for (Region other : regions) {
             if (!other.equals(region)) {
                 int smaller = Math.min(region.members().size(), other.members().size());
@@ -49,9 +54,10 @@ public final class Routes {
                 addBridge(other, Math.min(Math.min(maxBridges, smaller), affordable));
             }
         }
-        firstAnnounced = others(Stream.of(next(0), next(1)));
-        // The successors in the whole cluster form one cycle, so a version reaches a region whose bridges have all failed.
-        secondAnnounced = others(Stream.of(next(2), successor(regions)).filter(peer -> !firstAnnounced.contains(peer)));
+
+        // The successors in the whole cluster form one cycle, so a version reaches a region whose bridges have all
+        // failed.
+        announced = others(Stream.of(next(0), next(1), next(2), successor(regions)));
     }
 
     private void addBridge(Region other, int count) {
@@ -67,8 +73,11 @@ public final class Routes {
 
     private BroadcastPeer successor(Collection<Region> regions) {
         return regions.stream()
-                .map(one -> one.members().get(Math.abs(one.rings().indexOf(self) + 1) % one.members().size()))
-                .min(Comparator.comparing((BroadcastPeer peer) -> peer.id().compareTo(self) <= 0).thenComparing(BroadcastPeer::id))
+                .map(one -> one.members()
+                        .get(Math.abs(one.rings().indexOf(self) + 1)
+                                % one.members().size()))
+                .min(Comparator.comparing((BroadcastPeer peer) -> peer.id().compareTo(self) <= 0)
+                        .thenComparing(BroadcastPeer::id))
                 .orElseThrow();
     }
 
@@ -78,8 +87,9 @@ public final class Routes {
 
     /** Returns all peers to which this member may send without being asked. */
     public List<BroadcastPeer> peers() {
-        return others(Stream.of(Arrays.stream(adjacent).mapToObj(region.members()::get), remote.stream(), secondAnnounced.stream())
-                .flatMap(Function.identity()));
+        return others(
+                Stream.of(Arrays.stream(adjacent).mapToObj(region.members()::get), remote.stream(), announced.stream())
+                        .flatMap(Function.identity()));
     }
 
     /** Returns whether origins send to all members directly. */
@@ -106,13 +116,8 @@ public final class Routes {
         return targets;
     }
 
-    /** Returns the peers that are told of a new version soon. */
-    List<BroadcastPeer> firstAnnounced() {
-        return firstAnnounced;
-    }
-
-    /** Returns the peers that are told a little later. */
-    List<BroadcastPeer> secondAnnounced() {
-        return secondAnnounced;
+    /** Returns the peers that are told of each new version, unless they are its targets. */
+    List<BroadcastPeer> announced() {
+        return announced;
     }
 }

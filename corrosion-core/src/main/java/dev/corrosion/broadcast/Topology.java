@@ -1,16 +1,15 @@
 package dev.corrosion.broadcast;
 
-import java.util.Comparator;
-import java.util.Collections;
 import dev.corrosion.ActorId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Regions with their members as one node sees them, and the paths of broadcasts through them. Equal views give equal
@@ -43,8 +42,11 @@ public final class Topology {
             byRegion.computeIfAbsent(place.region(), name -> new ArrayList<>()).add(place);
         }
         List<BroadcastPeer> unlabelled = byRegion.size() > 1 ? byRegion.remove("") : null;
-if (unlabelled != null) { Collections.max(byRegion.values(), Comparator.comparingInt(List::size)).addAll(unlabelled); }
-SortedMap<String, Region> next = new TreeMap<>();
+        if (unlabelled != null) {
+            Collections.max(byRegion.values(), Comparator.comparingInt(List::size))
+                    .addAll(unlabelled);
+        }
+        SortedMap<String, Region> next = new TreeMap<>();
         byRegion.forEach((name, members) -> {
             Region region = new Region(name, members);
             Region before = regions.get(name);
@@ -84,5 +86,7 @@ SortedMap<String, Region> next = new TreeMap<>();
     }
 
     /** Returns the members to which a member sends. */
-public Routes routesOf(ActorId member) { return new Routes(member, regions.values(), size <= options.directMembers(), options.bridges()); }
+    public Routes routesOf(ActorId member) {
+        return new Routes(member, regions.values(), size <= options.directMembers(), options.bridges());
+    }
 }

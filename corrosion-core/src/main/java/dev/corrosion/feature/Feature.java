@@ -67,9 +67,9 @@ public record Feature(int number) {
     public static final Feature QUORUM = new Feature(7);
 
     /** Adds what members without a link must learn of each other: their software, and when they were last heard. */
-public static final Feature NEIGHBOURS = new Feature(8);
+    public static final Feature NEIGHBOURS = new Feature(8);
 
-/** Features that this version supports. */
+    /** Features that this version supports. */
     public static final Set<Feature> SUPPORTED =
             Set.of(MEMBER_SOFTWARE, FORGETTING, KEPT_TABLES, WHOLE_ROWS, SYNC_PHASE, CLOCKS, QUORUM, NEIGHBOURS);
 

@@ -20,21 +20,26 @@ final class EffectCollector {
     private final LocalMember self;
     private final MemberTable members;
     private final Neighbours neighbours;
-private final RumorFlood flood;
-private final GossipQueue news = new GossipQueue();
+    private final RumorFlood flood;
+    private final GossipQueue news = new GossipQueue();
     private List<SwimEffect> effects = new ArrayList<>();
     private boolean gossiping;
-private SwimTimer.@Nullable FloodRound nextRound;
+    private SwimTimer.@Nullable FloodRound nextRound;
 
-    EffectCollector(SwimConfig config, Lifeguard lifeguard, LocalMember self, MemberTable members, Neighbours neighbours) {
+    EffectCollector(
+            SwimConfig config, Lifeguard lifeguard, LocalMember self, MemberTable members, Neighbours neighbours) {
         this.config = config;
         this.lifeguard = lifeguard;
         this.self = self;
-        this.members = members; this.neighbours = neighbours; this.flood = new RumorFlood(config.options().gossipInterval());
+        this.members = members;
+        this.neighbours = neighbours;
+        this.flood = new RumorFlood(config.options().gossipInterval());
     }
 
     /** Returns and clears the collected effects, in order. */
-    List<SwimEffect> drain(long now) { gossipSoon(); floodSoon(now);
+    List<SwimEffect> drain(long now) {
+        gossipSoon();
+        floodSoon(now);
         if (effects.isEmpty()) {
             return List.of();
         }
@@ -60,41 +65,62 @@ private SwimTimer.@Nullable FloodRound nextRound;
     }
 
     /** Queues an update for gossip, at the speed that suspicions and refutations need. */
-void tell(Rumor rumor) { tell(rumor, true); }
+    void tell(Rumor rumor) {
+        tell(rumor, true);
+    }
 
-/** @param urgent false if the update may wait for others in a large cluster */
-void tell(Rumor rumor, boolean urgent) {
- if (members.isLarge()) { news.remove(rumor.member().id()); flood.add(rumor, urgent); } else { news.add(rumor); }
-}
+    /** @param urgent false if the update may wait for others in a large cluster */
+    void tell(Rumor rumor, boolean urgent) {
+        if (members.isLarge()) {
+            news.remove(rumor.member().id());
+            flood.add(rumor, urgent);
+        } else {
+            news.add(rumor);
+        }
+    }
 
-/** Records that a member has sent a rumor, and so does not need it. */
-void knownBy(ActorId member, Rumor rumor) { flood.knownBy(member, rumor); }
+    /** Records that a member has sent a rumor, and so does not need it. */
+    void knownBy(ActorId member, Rumor rumor) {
+        flood.knownBy(member, rumor);
+    }
 
-void roundDue(SwimTimer.FloodRound timer, long now) {
- if (timer.equals(nextRound)) { nextRound = null; flood(now); }
-}
+    void roundDue(SwimTimer.FloodRound timer, long now) {
+        if (timer.equals(nextRound)) {
+            nextRound = null;
+            flood(now);
+        }
+    }
 
-/** Sends the waiting rumors of a large cluster. */
-void flood(long now) {
- flood.send(neighbours.all(), this::isCurrent, room() - SwimCodec.SOFTWARE_BYTES,
-   (to, rumors) -> add(new SwimEffect.Send(to.address(), new SwimPacket(self.record(), new SwimPacket.Gossip(), rumors))), now);
-}
+    /** Sends the waiting rumors of a large cluster. */
+    void flood(long now) {
+        flood.send(
+                neighbours.all(),
+                this::isCurrent,
+                room() - SwimCodec.SOFTWARE_BYTES,
+                (to, rumors) -> add(new SwimEffect.Send(
+                        to.address(), new SwimPacket(self.record(), new SwimPacket.Gossip(), rumors))),
+                now);
+    }
 
-private boolean isCurrent(MemberRecord told) {
- MemberRecord held = members.get(told.id());
- return held == null || !held.supersedes(told);
-}
+    private boolean isCurrent(MemberRecord told) {
+        MemberRecord held = members.get(told.id());
+        return held == null || !held.supersedes(told);
+    }
 
-private void floodSoon(long now) {
- if (flood.isEmpty()) { return; }
- long due = now + flood.delay(now);
- if (nextRound == null || due - nextRound.due() < 0) {
-  nextRound = new SwimTimer.FloodRound(due);
-  timer(nextRound, due - now);
- }
-}
+    private void floodSoon(long now) {
+        if (flood.isEmpty()) {
+            return;
+        }
+        long due = now + flood.delay(now);
+        if (nextRound == null || due - nextRound.due() < 0) {
+            nextRound = new SwimTimer.FloodRound(due);
+            timer(nextRound, due - now);
+        }
+    }
 
-private int room() { return config.maxPacketBytes() - SwimCodec.MAX_PACKET_OVERHEAD - self.bytes(); }
+    private int room() {
+        return config.maxPacketBytes() - SwimCodec.MAX_PACKET_OVERHEAD - self.bytes();
+    }
 
     /** Removes a member from the gossip, because it is no longer known. */
     void forget(MemberRecord member) {
@@ -106,7 +132,8 @@ private int room() { return config.maxPacketBytes() - SwimCodec.MAX_PACKET_OVERH
     void gossip() {
         gossiping = false;
         if (!news.isEmpty()) {
-            neighbours.choose(config.options().gossipFanout(), false)
+            neighbours
+                    .choose(config.options().gossipFanout(), false)
                     .forEach(member -> send(member, new SwimPacket.Gossip()));
         }
     }

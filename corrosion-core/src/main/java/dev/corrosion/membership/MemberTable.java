@@ -1,8 +1,8 @@
 package dev.corrosion.membership;
 
-import dev.corrosion.MembershipOptions;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.MembershipOptions;
 import dev.corrosion.protocol.MemberRecord;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class MemberTable {
             .thenComparing(known -> known.member().id()));
     private int alive;
     private long digest;
-private long revision;
+    private long revision;
 
     MemberTable(RandomGenerator random) {
         this.random = random;
@@ -105,12 +105,16 @@ private long revision;
     }
 
     /** Returns whether the cluster has too many members for a link between each pair. */
-boolean isLarge() { return clusterSize() > MembershipOptions.SMALL; }
+    boolean isLarge() {
+        return clusterSize() > MembershipOptions.SMALL;
+    }
 
-/** Returns a number that changes whenever the set of present members does. */
-long revision() { return revision; }
+    /** Returns a number that changes whenever the set of present members does. */
+    long revision() {
+        return revision;
+    }
 
-boolean hasAlive() {
+    boolean hasAlive() {
         return alive > 0;
     }
 
@@ -187,7 +191,8 @@ boolean hasAlive() {
     private void add(MemberEntry known) {
         byId.put(known.member().id(), known);
         if (known.member().isPresent()) {
-            present.add(known); revision++;
+            present.add(known);
+            revision++;
             keepDetails(known);
         } else {
             gone.add(known);
@@ -198,7 +203,8 @@ boolean hasAlive() {
     private void remove(MemberEntry known) {
         byId.remove(known.member().id());
         if (known.member().isPresent()) {
-            present.remove(known); revision++;
+            present.remove(known);
+            revision++;
             forgetDetails(known);
         } else {
             gone.remove(known);

@@ -1,10 +1,10 @@
 package dev.corrosion.membership;
 
-import dev.corrosion.MembershipOptions;
-import dev.corrosion.protocol.PushPull;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.MembershipOptions;
 import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.PushPull;
 import dev.corrosion.protocol.Rumor;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,7 +30,7 @@ final class MembershipUpdates {
     private final Lifeguard lifeguard;
     private final LocalMember self;
     private final MemberTable members;
-private final Neighbours neighbours;
+    private final Neighbours neighbours;
     private final Suspicions suspicions;
     private final Refutation refutation;
     private final LocalHealth health;
@@ -42,7 +42,9 @@ private final Neighbours neighbours;
             SwimConfig config,
             Lifeguard lifeguard,
             LocalMember self,
-            MemberTable members, Neighbours neighbours, Suspicions suspicions,
+            MemberTable members,
+            Neighbours neighbours,
+            Suspicions suspicions,
             Refutation refutation,
             LocalHealth health,
             EffectCollector outbox,
@@ -50,7 +52,8 @@ private final Neighbours neighbours;
         this.config = config;
         this.lifeguard = lifeguard;
         this.self = self;
-        this.members = members; this.neighbours = neighbours;
+        this.members = members;
+        this.neighbours = neighbours;
         this.suspicions = suspicions;
         this.refutation = refutation;
         this.health = health;
@@ -68,28 +71,36 @@ private final Neighbours neighbours;
     }
 
     void hear(Rumor rumor, long now) {
-        hear(rumor, MAX_MEMBERS - RESERVED, true, now); }
+        hear(rumor, MAX_MEMBERS - RESERVED, true, now);
+    }
 
-/** Merges the view of another member. */
-void hear(PushPull view, long now) {
- boolean joining = !members.hasAlive();
- hearItself(view.from(), now);
- boolean large = members.isLarge() || view.members().stream().filter(MemberRecord::isPresent).count() >= MembershipOptions.SMALL;
- for (MemberRecord said : view.members()) {
-  MemberRecord known = members.get(said.id());
-  if (!large) { hear(said, now); }
-  else if (isBanned(said) && said.state() == Member.State.ALIVE) {
-   // Only the neighbours of a member see that its certificate is revoked. They stop probing it, so others would keep it for ever.
-   outbox.tell(new Rumor(said.with(Member.State.SUSPECT), self.id()));
-  } else if (said.state() == Member.State.DOWN && known != null && known.isPresent() && known.incarnation() > 0) {
-   // After a partition, each side lists the other as down. A node that believed this would lose all its neighbours.
-   hear(said.with(Member.State.SUSPECT), now);
-  } else {
-   // What a joining node learns is no news to its neighbours.
-   hear(new Rumor(said), MAX_MEMBERS - RESERVED, !joining, now);
-  }
- }
-}
+    /** Merges the view of another member. */
+    void hear(PushPull view, long now) {
+        boolean joining = !members.hasAlive();
+        hearItself(view.from(), now);
+        boolean large = members.isLarge()
+                || view.members().stream().filter(MemberRecord::isPresent).count() >= MembershipOptions.SMALL;
+        for (MemberRecord said : view.members()) {
+            MemberRecord known = members.get(said.id());
+            if (!large) {
+                hear(said, now);
+            } else if (isBanned(said) && said.state() == Member.State.ALIVE) {
+                // Only the neighbours of a member see that its certificate is revoked. They stop probing it, so others
+                // would keep it for ever.
+                outbox.tell(new Rumor(said.with(Member.State.SUSPECT), self.id()));
+            } else if (said.state() == Member.State.DOWN
+                    && known != null
+                    && known.isPresent()
+                    && known.incarnation() > 0) {
+                // After a partition, each side lists the other as down. A node that believed this would lose all its
+                // neighbours.
+                hear(said.with(Member.State.SUSPECT), now);
+            } else {
+                // What a joining node learns is no news to its neighbours.
+                hear(new Rumor(said), MAX_MEMBERS - RESERVED, !joining, now);
+            }
+        }
+    }
 
     private void hear(Rumor rumor, int places, boolean passOn, long now) {
         MemberRecord said = rumor.member();
@@ -109,7 +120,12 @@ void hear(PushPull view, long now) {
             }
         } else if (known == null ? hasPlace(places) : said.supersedes(known)) {
             become(known, said, now, now);
-            if (passOn) { outbox.tell(rumor, said.state() != (known == null ? Member.State.ALIVE : known.state()) || (known != null && isRefutation(known, said))); }
+            if (passOn) {
+                outbox.tell(
+                        rumor,
+                        said.state() != (known == null ? Member.State.ALIVE : known.state())
+                                || (known != null && isRefutation(known, said)));
+            }
             if (said.state() == Member.State.SUSPECT) {
                 suspect(rumor, now);
             }
@@ -139,7 +155,8 @@ void hear(PushPull view, long now) {
     void accuse(ActorId id, long now) {
         MemberRecord silent = members.get(id);
         if (silent != null && silent.isPresent()) {
-            hear(new Rumor(silent.with(Member.State.SUSPECT), self.id()), now); suspicions.probed(id);
+            hear(new Rumor(silent.with(Member.State.SUSPECT), self.id()), now);
+            suspicions.probed(id);
         }
     }
 
@@ -215,7 +232,10 @@ void hear(PushPull view, long now) {
         long known = Math.min(max, (long) (min * (1 + suspicions.credit(id, now))));
         startTimer(id, suspicions.open(id, rumor.accuser(), now, known, max, wanted), now);
         boolean own = self.id().equals(rumor.accuser());
-        if (!own && (members.isLarge() ? neighbours.contains(id) : random.nextInt(size) < LOOKS_PER_CONFIRMATION * (wanted + 1))) {
+        if (!own
+                && (members.isLarge()
+                        ? neighbours.contains(id)
+                        : random.nextInt(size) < LOOKS_PER_CONFIRMATION * (wanted + 1))) {
             suspicions.verify(id);
         }
     }

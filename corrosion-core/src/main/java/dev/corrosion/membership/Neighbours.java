@@ -1,19 +1,20 @@
 package dev.corrosion.membership;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Set;
-import java.util.LinkedHashSet;
-import java.util.Arrays;
-import java.util.Objects;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import java.util.random.RandomGenerator;
-import dev.corrosion.protocol.Rings;
 import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.Rings;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Chooses the members to which this node sends. Each pair of nodes that communicates needs a TLS handshake, so random choices would
  * cost a large cluster a handshake for almost every message. There, a node keeps to its eight neighbours on the {@link Rings}. In a
@@ -103,9 +104,10 @@ final class Neighbours {
     private void refresh() {
         if (revision != members.revision()) {
             revision = members.revision();
-            rings = new Rings(Stream.concat(Stream.of(self), members.present().stream().map(MemberRecord::id))
-                    .sorted()
-                    .toList());
+            rings = new Rings(
+                    Stream.concat(Stream.of(self), members.present().stream().map(MemberRecord::id))
+                            .sorted()
+                            .toList());
             own = of(self);
         }
     }

@@ -1,7 +1,7 @@
 package dev.corrosion.membership;
 
-import dev.corrosion.Member;
 import dev.corrosion.ActorId;
+import dev.corrosion.Member;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.SwimPacket.Ack;
 import dev.corrosion.protocol.SwimPacket.Nack;
@@ -38,24 +38,27 @@ final class Prober {
     private final SwimConfig config;
     private final Lifeguard lifeguard;
     private final MemberTable members;
-private final Neighbours neighbours;
+    private final Neighbours neighbours;
     private final Suspicions suspicions;
     private final MembershipUpdates news;
     private final LocalHealth health;
     private final RoundTrips roundTrips;
     private final EffectCollector outbox;
     private @Nullable Probe probe;
+    private @Nullable ActorId watched;
     private long numbers;
     private long periodEnd;
 
-/** When the next probe of a large cluster is due if the present one is answered in time. */
-private @Nullable Long restEnd;
+    /** When the next probe of a large cluster is due if the present one is answered in time. */
+    private @Nullable Long restEnd;
 
     /** @param firstNumber number of the first probe */
     Prober(
             SwimConfig config,
             Lifeguard lifeguard,
-            MemberTable members, Neighbours neighbours, Suspicions suspicions,
+            MemberTable members,
+            Neighbours neighbours,
+            Suspicions suspicions,
             MembershipUpdates news,
             LocalHealth health,
             RoundTrips roundTrips,
@@ -63,7 +66,8 @@ private @Nullable Long restEnd;
             long firstNumber) {
         this.config = config;
         this.lifeguard = lifeguard;
-        this.members = members; this.neighbours = neighbours;
+        this.members = members;
+        this.neighbours = neighbours;
         this.suspicions = suspicions;
         this.news = news;
         this.health = health;
@@ -93,17 +97,23 @@ private @Nullable Long restEnd;
         outbox.timer(new SwimTimer.ProbeTimeout(probe.number), health.multiplier() * timeout);
         // An indirect ping takes twice as long.
         long length = health.multiplier() * Math.max(period, 2 * timeout);
-if (members.isLarge()) {
- periodEnd = now + length;
- restEnd = now + (target.state() == Member.State.ALIVE ? Math.max(length, config.watchNanos()) : length);
-} else { startPeriod(length, now); }
+        if (members.isLarge()) {
+            periodEnd = now + length;
+            restEnd = now
+                    + (target.state() == Member.State.ALIVE && !suspicions.awaitsProbe()
+                            ? Math.max(length, config.watchNanos())
+                            : length);
+        } else {
+            startPeriod(length, now);
+        }
     }
 
-    void timeoutDue(SwimTimer.ProbeTimeout timer, long now) { Probe late = probe;
-if (restEnd != null && timer.probe() == numbers) {
- startPeriod((late == null ? restEnd : periodEnd) - now, now);
- restEnd = null;
-}
+    void timeoutDue(SwimTimer.ProbeTimeout timer, long now) {
+        Probe late = probe;
+        if (restEnd != null && timer.probe() == numbers) {
+            startPeriod((late == null ? restEnd : periodEnd) - now, now);
+            restEnd = null;
+        }
         if (late == null || late.number != timer.probe()) {
             return;
         }
@@ -141,16 +151,27 @@ if (restEnd != null && timer.probe() == numbers) {
             return;
         }
         // Helpers that do not answer at all indicate that this node itself is slow or isolated.
-        // In a large cluster, most neighbours have no helpers in common with this node, so a lack of helpers indicates nothing.
-health.worse(failed.helpers == 0 && !members.isLarge() ? 1 : failed.helpers - failed.nacks);
+        if (!members.isLarge()) {
+            health.worse(failed.helpers == 0 ? 1 : failed.helpers - failed.nacks);
+        } else if (failed.helpers > 0 && failed.nacks == 0) {
+            // The few helpers in a large cluster may have died with the target, and most suspects have none.
+            health.worse(1);
+        }
         news.accuse(failed.target.id(), now);
     }
 
     private @Nullable MemberRecord nextTarget() {
+        MemberRecord successor = members.isLarge() ? neighbours.successor(suspicions::isProbed) : null;
+        if (successor != null && !successor.id().equals(watched)) {
+            // Nobody else would accuse a new successor, whereas a suspect has other neighbours.
+            watched = successor.id();
+            return successor;
+        }
         ActorId suspect = suspicions.nextToVerify();
-        if (suspect != null) { return members.get(suspect); }
-MemberRecord successor = members.isLarge() ? neighbours.successor(suspicions::isProbed) : null;
-return successor == null ? members.nextToProbe() : successor;
+        if (suspect != null) {
+            return members.get(suspect);
+        }
+        return successor == null ? members.nextToProbe() : successor;
     }
 
     private void startPeriod(long length, long now) {

@@ -2,15 +2,15 @@ package dev.corrosion.membership;
 
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.Rumor;
-import dev.corrosion.protocol.SwimPacket;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /** Determines the region of this node if none is configured, and announces it. */
 final class RegionAssignment {
-
-    
 
     private final LocalMember self;
     private final MemberTable members;
@@ -18,16 +18,19 @@ final class RegionAssignment {
     private final RegionFinder finder;
     private final boolean isConfigured;
 
-    RegionAssignment(
-            LocalMember self,
-            MemberTable members,
-            RoundTrips roundTrips,
-            EffectCollector outbox,
-            RandomGenerator random) {
+    /** Answers to the pings of the last check. */
+    private final Map<InetSocketAddress, Long> readings = new HashMap<>();
+
+    RegionAssignment(LocalMember self, MemberTable members, EffectCollector outbox, RandomGenerator random) {
+
         this.self = self;
         this.members = members;
         this.outbox = outbox;
-        this.finder = new RegionFinder(RegionOptions.DEFAULT, roundTrips, random);
+        this.finder = new RegionFinder(
+                self.id(),
+                RegionOptions.DEFAULT,
+                address -> readings.getOrDefault(address, RoundTrips.UNKNOWN),
+                random);
         this.isConfigured = !self.record().region().isEmpty();
     }
 
@@ -44,9 +47,14 @@ final class RegionAssignment {
         lookAfter(RegionOptions.DEFAULT.period());
     }
 
+    void measured(InetSocketAddress address, long nanos) {
+        readings.put(address, nanos);
+    }
+
     void periodDue(long now) {
         String before = self.record().region();
         RegionFinder.Look look = finder.look(before, members.present(), now);
+        readings.clear();
         for (MemberRecord member : look.pings()) {
             outbox.add(new SwimEffect.Measure(member.address()));
         }

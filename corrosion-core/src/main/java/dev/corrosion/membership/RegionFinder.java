@@ -1,5 +1,6 @@
 package dev.corrosion.membership;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.membership.RegionSurvey.Seen;
 import dev.corrosion.protocol.MemberRecord;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegionFinder {
 
-    /** Average number of nodes that create a region in one period while there is none. */
+    /** Average number of nodes that create a region in one period while none is near them. */
     private static final int NAMINGS_PER_PERIOD = 20;
 
     /** In a small cluster, one of this many nodes does. */
@@ -40,6 +41,7 @@ public final class RegionFinder {
 
     private static final long HOUR_NANOS = Duration.ofHours(1).toNanos();
 
+    private final ActorId self;
     private final RegionOptions options;
     private final RegionSamples samples;
     private final RandomGenerator random;
@@ -58,7 +60,8 @@ public final class RegionFinder {
      */
     public record Look(String region, List<MemberRecord> pings, Duration next) {}
 
-    public RegionFinder(RegionOptions options, RoundTrips roundTrips, RandomGenerator random) {
+    public RegionFinder(ActorId self, RegionOptions options, RoundTrips roundTrips, RandomGenerator random) {
+        this.self = self;
         this.options = options;
         this.samples = new RegionSamples(roundTrips, random);
         this.random = random;
@@ -80,6 +83,13 @@ public final class RegionFinder {
             return new Look(region, List.of(), pause(1));
         }
         RegionSurvey survey = samples.survey(others, now);
+        if (region.isEmpty()
+                && survey.regions().isEmpty()
+                && others.stream().anyMatch(other -> other.id().compareTo(self) < 0)) {
+            // The member with the smallest ID creates the first region. Rival regions in one place would need links of
+            // their own.
+            return new Look(region, List.of(), pause(1));
+        }
         String best = best(region, survey);
         // A change must be confirmed by the next check: news of an even better region may be on its way.
         boolean certain = region.isEmpty() || best.equals(intended);
@@ -145,6 +155,7 @@ public final class RegionFinder {
         // Not all nodes at once: a neighbour may be about to create a region.
         int waiting = survey.unlabelled() + 1;
         boolean isTurn = waiting == 1
+                || survey.regions().isEmpty()
                 || random.nextInt(Math.max(waiting, NODES_PER_NAMING * NAMINGS_PER_PERIOD)) < NAMINGS_PER_PERIOD;
         if (isTurn && newName.isEmpty()) {
             newName = String.format(Locale.ROOT, "%s%08x", Member.FOUND_REGION, random.nextInt());

@@ -7,6 +7,7 @@ import dev.corrosion.protocol.MemberRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -23,11 +24,20 @@ final class RegionSamples {
 
     private static final int SAMPLES = 3;
 
-    /** Pings per sample. */
+    /**
+     * Readings near the shortest one that complete a sample. Distance gives the same reading again and again, whereas a busy processor
+     * gives scattered ones. Without this proof, nodes that start together on busy machines would each create a region.
+     */
     private static final int PINGS = 3;
 
+    /** Pings after which a sample is complete although its readings do not agree. */
+    private static final int MAX_PINGS_OF_SAMPLE = 24;
+
+    /** A reading agrees with the shortest if it exceeds it by at most a sixth plus this. */
+    private static final long JITTER_NANOS = Duration.ofMillis(1).toNanos();
+
     /** Pings in progress at a time. */
-    private static final int MAX_PINGS = 8;
+    private static final int MAX_PINGS = 32;
 
     private static final int MAX_DRAWS = 8;
 
@@ -37,7 +47,9 @@ final class RegionSamples {
         private final MemberRecord member;
         private final long expires;
         private long shortest = RoundTrips.UNKNOWN;
+        private final List<Long> readings = new ArrayList<>();
         private int pings;
+        private boolean awaited;
 
         Sample(MemberRecord member, long expires) {
             this.member = member;
@@ -49,14 +61,28 @@ final class RegionSamples {
         }
 
         void read(RoundTrips roundTrips) {
-            long reading = roundTrips.nanosTo(member.address());
-            if (reading != RoundTrips.UNKNOWN && (shortest == RoundTrips.UNKNOWN || reading < shortest)) {
-                shortest = reading;
+            long reading = awaited ? roundTrips.nanosTo(member.address()) : RoundTrips.UNKNOWN;
+            awaited = false;
+            if (reading != RoundTrips.UNKNOWN) {
+                readings.add(reading);
+                shortest = Collections.min(readings);
             }
         }
 
+        void pinged() {
+            pings++;
+            awaited = true;
+        }
+
+        boolean isConfirmed() {
+            return readings.stream()
+                            .filter(nanos -> nanos <= shortest + shortest / 6 + JITTER_NANOS)
+                            .count()
+                    >= PINGS;
+        }
+
         boolean isMeasured() {
-            return shortest != RoundTrips.UNKNOWN || pings >= PINGS;
+            return isConfirmed() || pings >= (readings.isEmpty() ? PINGS : MAX_PINGS_OF_SAMPLE);
         }
     }
 
@@ -118,18 +144,19 @@ final class RegionSamples {
                 name,
                 members.size(),
                 known.length == 0 ? RoundTrips.UNKNOWN : known[(known.length - 1) / 2],
-                known.length > 0 || measured.stream().allMatch(Sample::isMeasured));
+                2 * measured.stream().filter(Sample::isConfirmed).count() > measured.size()
+                        || measured.stream().allMatch(Sample::isMeasured));
     }
 
     /** Returns the members with the fewest measurements first. */
     private List<MemberRecord> pings() {
         List<Sample> due = samples.values().stream()
-                .filter(sample -> sample.pings < PINGS)
+                .filter(sample -> !sample.isMeasured())
                 .sorted(Comparator.comparingInt((Sample sample) -> sample.pings)
                         .thenComparing(sample -> sample.member.id()))
                 .limit(MAX_PINGS)
                 .toList();
-        due.forEach(sample -> sample.pings++);
+        due.forEach(Sample::pinged);
         return due.stream().map(sample -> sample.member).toList();
     }
 }

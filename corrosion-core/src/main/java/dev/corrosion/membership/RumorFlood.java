@@ -1,21 +1,22 @@
 package dev.corrosion.membership;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.Set;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.Comparator;
-import java.util.function.Predicate;
-import java.util.function.BiConsumer;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.Rumor;
 import dev.corrosion.protocol.SwimCodec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Spreads rumors in a large cluster. A rumor goes once to each neighbour that has not sent it. A lost packet needs no repetition, since
  * the receiver has seven other neighbours.

@@ -43,7 +43,7 @@ final class Suspicions {
         private final int wanted;
         private final List<ActorId> accusers = new ArrayList<>();
         private long due;
-private boolean probed;
+        private boolean probed;
 
         Case(long began, long min, long max, int wanted) {
             this.began = began;
@@ -96,17 +96,19 @@ private boolean probed;
     }
 
     /** Records that a suspect has not answered a probe of this node. */
-void probed(ActorId suspect) {
- Case open = cases.get(suspect);
- if (open != null) { open.probed = true; }
-}
+    void probed(ActorId suspect) {
+        Case open = cases.get(suspect);
+        if (open != null) {
+            open.probed = true;
+        }
+    }
 
-boolean isProbed(ActorId member) {
- Case open = cases.get(member);
- return open != null && open.probed;
-}
+    boolean isProbed(ActorId member) {
+        Case open = cases.get(member);
+        return open != null && open.probed;
+    }
 
-/** Extends the timeout. */
+    /** Extends the timeout. */
     void postpone(ActorId suspect, long due) {
         Case open = cases.get(suspect);
         if (open != null) {
@@ -162,6 +164,10 @@ boolean isProbed(ActorId member) {
         if (toVerify.size() < MAX_TO_VERIFY && !toVerify.contains(suspect)) {
             toVerify.add(suspect);
         }
+    }
+
+    boolean awaitsProbe() {
+        return !toVerify.isEmpty();
     }
 
     /** Returns the next suspect to probe, or null. */

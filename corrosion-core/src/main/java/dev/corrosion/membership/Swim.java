@@ -33,13 +33,11 @@ import java.util.random.RandomGenerator;
  */
 public final class Swim {
 
-    
-
     private final SwimConfig config;
     private final RandomGenerator random;
     private final LocalMember self;
     private final MemberTable members;
-private final Neighbours neighbours;
+    private final Neighbours neighbours;
     private final EffectCollector outbox;
     private final Refutation refutation;
     private final MembershipUpdates news;
@@ -62,14 +60,16 @@ private final Neighbours neighbours;
         self = new LocalMember(record);
         members = new MemberTable(random);
         neighbours = new Neighbours(record.id(), members, random);
-outbox = new EffectCollector(config, lifeguard, self, members, neighbours);
+        outbox = new EffectCollector(config, lifeguard, self, members, neighbours);
         refutation = new Refutation(config, self, health, outbox);
-        news = new MembershipUpdates(config, lifeguard, self, members, neighbours, suspicions, refutation, health, outbox, random);
-        probing = new Prober(config, lifeguard, members, neighbours, suspicions, news, health, roundTrips, outbox, firstNumber);
+        news = new MembershipUpdates(
+                config, lifeguard, self, members, neighbours, suspicions, refutation, health, outbox, random);
+        probing = new Prober(
+                config, lifeguard, members, neighbours, suspicions, news, health, roundTrips, outbox, firstNumber);
         relays = new IndirectPings(config, lifeguard, members, roundTrips, outbox, firstNumber);
         views = new ViewExchange(config, self, members, neighbours, news, outbox);
         seeds = new SeedDiscovery(self, members, views, outbox, random);
-        regions = new RegionAssignment(self, members, roundTrips, outbox, random);
+        regions = new RegionAssignment(self, members, outbox, random);
     }
 
     /** Handles an event and returns the effects to carry out, in order. */
@@ -98,12 +98,17 @@ outbox = new EffectCollector(config, lifeguard, self, members, neighbours);
             }
         } else if (event instanceof SwimEvent.SeedsResolved resolved) {
             seeds.resolved(resolved.addresses());
+        } else if (event instanceof SwimEvent.Measured measured) {
+            regions.measured(measured.address(), measured.nanos());
         } else if (event instanceof SwimEvent.Moved moved) {
             self.moveTo(moved.address());
             outbox.tell(new Rumor(self.record()));
             outbox.add(new SwimEffect.SelfChanged(self.record()));
         } else if (event instanceof SwimEvent.Leave) {
-            leave(now); } views.compareWhenSettled(); return outbox.drain(now);
+            leave(now);
+        }
+        views.compareWhenSettled();
+        return outbox.drain(now);
     }
 
     private boolean isOfBanned(SwimEvent event) {
@@ -130,9 +135,11 @@ outbox = new EffectCollector(config, lifeguard, self, members, neighbours);
     }
 
     /** Returns the members with which this node exchanges probes and rumors. */
-public List<MemberRecord> neighbours() { return neighbours.all(); }
+    public List<MemberRecord> neighbours() {
+        return neighbours.all();
+    }
 
-private void start(List<MemberRecord> remembered, long now) {
+    private void start(List<MemberRecord> remembered, long now) {
         regions.start(remembered);
         outbox.add(new SwimEffect.SelfChanged(self.record()));
         // It is unknown who is still there: all start as suspects, which answer, refute or go down, and each gets
@@ -183,7 +190,10 @@ private void start(List<MemberRecord> remembered, long now) {
 
     private void hear(SwimPacket packet, long now) {
         news.hearItself(packet.from(), now);
-        for (Rumor rumor : packet.gossip()) { news.hear(rumor, now); outbox.knownBy(packet.from().id(), rumor); }
+        for (Rumor rumor : packet.gossip()) {
+            news.hear(rumor, now);
+            outbox.knownBy(packet.from().id(), rumor);
+        }
     }
 
     private void fired(SwimTimer timer, long now) {
@@ -196,7 +206,11 @@ private void start(List<MemberRecord> remembered, long now) {
         } else if (timer instanceof SwimTimer.Suspicion suspicion) {
             news.suspicionDue(suspicion, now);
         } else if (timer instanceof SwimTimer.GossipPeriod) {
-            outbox.gossip(); } else if (timer instanceof SwimTimer.FloodRound round) { outbox.roundDue(round, now); } else if (timer instanceof SwimTimer.ViewSettled settled) { views.settledDue(settled);
+            outbox.gossip();
+        } else if (timer instanceof SwimTimer.FloodRound round) {
+            outbox.roundDue(round, now);
+        } else if (timer instanceof SwimTimer.ViewSettled settled) {
+            views.settledDue(settled);
         } else if (timer instanceof SwimTimer.PushPullPeriod) {
             views.periodDue(now);
             seeds.seekOtherParts();
@@ -212,6 +226,9 @@ private void start(List<MemberRecord> remembered, long now) {
     private void leave(long now) {
         self.leave();
         outbox.add(new SwimEffect.SelfChanged(self.record()));
-        outbox.flood(now); neighbours.choose(MembershipOptions.SMALL, false).forEach(member -> outbox.send(member, new SwimPacket.Gossip()));
+        outbox.flood(now);
+        neighbours
+                .choose(MembershipOptions.SMALL, false)
+                .forEach(member -> outbox.send(member, new SwimPacket.Gossip()));
     }
 }

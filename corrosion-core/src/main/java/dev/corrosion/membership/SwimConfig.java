@@ -16,7 +16,7 @@ public record SwimConfig(MembershipOptions options, int maxPacketBytes) {
     public static final int ROUND_TRIPS = 3;
 
     /** Periods between two probes of a successor that answers. */
-private static final int WATCH_PERIODS = 3;
+    private static final int WATCH_PERIODS = 4;
 
     /** Size of a packet with the largest sender record and the largest gossip entry. */
     private static final int MIN_PACKET_BYTES =
@@ -30,14 +30,16 @@ private static final int WATCH_PERIODS = 3;
     }
 
     /** Returns the time that a probe has for its answer. Small clusters begin the next probe after it. */
-long probePeriodNanos(int members) {
- return (members <= MembershipOptions.SMALL ? options.smallProbeInterval() : options.probeInterval()).toNanos();
-}
+    long probePeriodNanos(int members) {
+        return (members <= MembershipOptions.SMALL ? options.smallProbeInterval() : options.probeInterval()).toNanos();
+    }
 
-/** Returns the time between two probes of a successor that answers, in a large cluster. */
-long watchNanos() {
- return Math.min(WATCH_PERIODS * options.probeInterval().toNanos(), options.maxProbeInterval().toNanos());
-}
+    /** Returns the time between two probes of a successor that answers, in a large cluster. */
+    long watchNanos() {
+        return Math.min(
+                WATCH_PERIODS * options.probeInterval().toNanos(),
+                options.maxProbeInterval().toNanos());
+    }
 
     /**
      * Returns {@code slack + 3 * roundTrip} in nanoseconds up to the maximum; a negative round-trip time is unknown.

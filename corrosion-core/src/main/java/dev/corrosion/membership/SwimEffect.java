@@ -29,10 +29,10 @@ public sealed interface SwimEffect {
      */
     record Answer(Message message) implements SwimEffect {}
 
-    /** Measure the round trip to an address without opening a link; the result appears in {@link RoundTrips}. */
-record Measure(InetSocketAddress address) implements SwimEffect {}
+    /** Measure the round trip to an address without opening a link; the result is returned as {@link SwimEvent.Measured}. */
+    record Measure(InetSocketAddress address) implements SwimEffect {}
 
-/** Start a timer. */
+    /** Start a timer. */
     record StartTimer(SwimTimer timer, Duration delay) implements SwimEffect {}
 
     /** Resolve the seed nodes; the result is returned as {@link SwimEvent.SeedsResolved}. */

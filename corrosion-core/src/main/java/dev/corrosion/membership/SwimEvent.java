@@ -26,6 +26,9 @@ public sealed interface SwimEvent {
     /** Reply to an {@link SwimEffect.Exchange}. */
     record ViewReceived(PushPull view) implements SwimEvent {}
 
+    /** Result of a {@link SwimEffect.Measure}. */
+    record Measured(InetSocketAddress address, long nanos) implements SwimEvent {}
+
     /** A timer has fired. */
     record TimerFired(SwimTimer timer) implements SwimEvent {}
 

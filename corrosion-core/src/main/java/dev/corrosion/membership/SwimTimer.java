@@ -22,12 +22,12 @@ public sealed interface SwimTimer {
     record GossipPeriod() implements SwimTimer {}
 
     /** Send the waiting rumors to the neighbours. */
-record FloodRound(long due) implements SwimTimer {}
+    record FloodRound(long due) implements SwimTimer {}
 
-/** Exchange views if no member has joined or left since this revision. */
-record ViewSettled(long revision) implements SwimTimer {}
+    /** Exchange views if no member has joined or left since this revision. */
+    record ViewSettled(long revision) implements SwimTimer {}
 
-/** Exchange views. */
+    /** Exchange views. */
     record PushPullPeriod() implements SwimTimer {}
 
     /** Check the region. */

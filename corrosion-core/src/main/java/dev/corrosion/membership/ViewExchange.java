@@ -13,22 +13,28 @@ import java.util.List;
 final class ViewExchange {
 
     /** Gossip intervals without a change after which no rumor is still on its way. */
-private static final int SETTLE_INTERVALS = 30;
+    private static final int SETTLE_INTERVALS = 15;
 
-private final SwimConfig config;
+    private final SwimConfig config;
     private final LocalMember self;
     private final MemberTable members;
-private final Neighbours neighbours;
+    private final Neighbours neighbours;
     private final MembershipUpdates news;
     private final EffectCollector outbox;
-private boolean settling;
-private long settledRevision;
+    private boolean settling;
+    private long settledRevision;
 
     ViewExchange(
-            SwimConfig config, LocalMember self, MemberTable members, Neighbours neighbours, MembershipUpdates news, EffectCollector outbox) {
+            SwimConfig config,
+            LocalMember self,
+            MemberTable members,
+            Neighbours neighbours,
+            MembershipUpdates news,
+            EffectCollector outbox) {
         this.config = config;
         this.self = self;
-        this.members = members; this.neighbours = neighbours;
+        this.members = members;
+        this.neighbours = neighbours;
         this.news = news;
         this.outbox = outbox;
     }
@@ -69,19 +75,26 @@ private long settledRevision;
     }
 
     /** A node whose neighbours change may miss a rumor, so it compares its view once members have stopped joining and leaving. */
-void compareWhenSettled() {
- if (!settling && members.isLarge() && settledRevision != members.revision()) {
-  settling = true;
-  outbox.timer(new SwimTimer.ViewSettled(members.revision()), SETTLE_INTERVALS * config.options().gossipInterval().toNanos());
- }
-}
+    void compareWhenSettled() {
+        if (!settling && members.isLarge() && settledRevision != members.revision()) {
+            settling = true;
+            outbox.timer(
+                    new SwimTimer.ViewSettled(members.revision()),
+                    SETTLE_INTERVALS * config.options().gossipInterval().toNanos());
+        }
+    }
 
-void settledDue(SwimTimer.ViewSettled timer) {
- settling = false;
- if (timer.revision() == members.revision()) { settledRevision = timer.revision(); askNeighbour(); }
-}
+    void settledDue(SwimTimer.ViewSettled timer) {
+        settling = false;
+        if (timer.revision() == members.revision()) {
+            settledRevision = timer.revision();
+            askNeighbour();
+        }
+    }
 
-private void askNeighbour() { neighbours.choose(1, true).forEach(member -> ask(member.address())); }
+    private void askNeighbour() {
+        neighbours.choose(1, true).forEach(member -> ask(member.address()));
+    }
 
     private long digest() {
         return members.digest() + MemberTable.digest(self.record());

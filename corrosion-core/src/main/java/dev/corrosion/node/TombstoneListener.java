@@ -7,9 +7,12 @@ import java.util.concurrent.CompletableFuture;
 /** Carries out the decisions of the tombstone collection. */
 record TombstoneListener(NodeParts parts) implements TombstoneCollector.Listener {
 
-    @Override public void compareWith(ActorId member) { parts.antiEntropy().versionsMissing(member); }
+    @Override
+    public void compareWith(ActorId member) {
+        parts.antiEntropy().versionsMissing(member);
+    }
 
-@Override
+    @Override
     public CompletableFuture<Boolean> behind(ActorId peer) {
         return parts.antiEntropy().replaceDatabase(peer);
     }

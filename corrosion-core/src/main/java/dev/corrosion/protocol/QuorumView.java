@@ -1,9 +1,9 @@
 package dev.corrosion.protocol;
 
-import java.util.Map;
-import java.util.TreeMap;
 import dev.corrosion.ActorId;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What a node tells others about its majority, so that one that joins a minority does not take it for the whole cluster.
@@ -20,12 +20,14 @@ public record QuorumView(boolean current, List<ActorId> absent, Map<ActorId, Lon
     /** The view of a node that does not tell it. */
     public static final QuorumView UNKNOWN = new QuorumView(false, List.of());
 
-public QuorumView(boolean current, List<ActorId> absent) { this(current, absent, Map.of()); }
+    public QuorumView(boolean current, List<ActorId> absent) {
+        this(current, absent, Map.of());
+    }
 
-/** Returns this view as it is some milliseconds later. */
-public QuorumView after(long millis) {
- Map<ActorId, Long> older = new TreeMap<>(heard);
- older.replaceAll((member, age) -> Math.max(age, age + millis));
- return new QuorumView(current, absent, older);
-}
+    /** Returns this view as it is some milliseconds later. */
+    public QuorumView after(long millis) {
+        Map<ActorId, Long> older = new TreeMap<>(heard);
+        older.replaceAll((member, age) -> Math.max(age, age + millis));
+        return new QuorumView(current, absent, older);
+    }
 }

@@ -1,9 +1,10 @@
 package dev.corrosion.protocol;
 
-import java.util.List;
-import java.util.Collections;
-import java.util.Arrays;
 import dev.corrosion.ActorId;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+
 /**
  * Members in three circular orders that all nodes compute alike (Suresh et al., "Stable and Consistent Membership at Scale with
  * Rapid", 2018). Members that are adjacent on a ring are neighbours. The resulting graph has short paths, and a member that joins or

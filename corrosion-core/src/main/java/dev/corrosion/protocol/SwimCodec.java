@@ -22,9 +22,9 @@ public final class SwimCodec {
     public static final int MAX_PACKET_OVERHEAD = 2 + 1 + 10 + ActorId.BYTES + 20 + 5;
 
     /** Room for the software of the members in a packet, which suffices for three usual versions. */
-public static final int SOFTWARE_BYTES = 96;
+    public static final int SOFTWARE_BYTES = 96;
 
-private static final int GOSSIP = 0;
+    private static final int GOSSIP = 0;
     private static final int PING = 1;
     private static final int ACK = 2;
     private static final int PING_REQUEST = 3;
@@ -62,31 +62,42 @@ private static final int GOSSIP = 0;
             ActorId accuser = rumor.accuser();
             writeMember(out, rumor.member(), accuser == null ? 0 : ACCUSED);
             if (accuser != null) {
-                out.actor(accuser); } }
-if (!packet.software().isEmpty()) { out.field(Feature.NEIGHBOURS, field -> writeSoftware(field, packet)); } }
+                out.actor(accuser);
+            }
+        }
+        if (!packet.software().isEmpty()) {
+            out.field(Feature.NEIGHBOURS, field -> writeSoftware(field, packet));
+        }
+    }
 
-/** Writes the distinct versions, and then the index of its version for each rumor. An empty version means unknown. */
-private static void writeSoftware(ByteWriter out, SwimPacket packet) {
- List<String> versions = packet.gossip().stream().map(rumor -> packet.software().getOrDefault(rumor.member().id(), "")).toList();
- List<String> distinct = versions.stream().distinct().toList();
- out.varint(distinct.size());
- distinct.forEach(out::text);
- versions.forEach(version -> out.varint(distinct.indexOf(version)));
-}
+    /** Writes the distinct versions, and then the index of its version for each rumor. An empty version means unknown. */
+    private static void writeSoftware(ByteWriter out, SwimPacket packet) {
+        List<String> versions = packet.gossip().stream()
+                .map(rumor -> packet.software().getOrDefault(rumor.member().id(), ""))
+                .toList();
+        List<String> distinct = versions.stream().distinct().toList();
+        out.varint(distinct.size());
+        distinct.forEach(out::text);
+        versions.forEach(version -> out.varint(distinct.indexOf(version)));
+    }
 
-private static Map<ActorId, String> readRumoredSoftware(ByteReader in, List<Rumor> gossip) {
- List<String> distinct = new ArrayList<>();
- for (int left = in.count(1); left > 0; left--) { distinct.add(Software.printable(in.text())); }
- Map<ActorId, String> software = new HashMap<>();
- for (Rumor rumor : gossip) {
-  long index = in.number();
-  if (index >= distinct.size()) { throw new ProtocolException("a rumor names software " + index + " of " + distinct.size()); }
-  software.put(rumor.member().id(), distinct.get((int) index));
- }
- in.end();
- software.values().removeIf(String::isEmpty);
- return software;
-}
+    private static Map<ActorId, String> readRumoredSoftware(ByteReader in, List<Rumor> gossip) {
+        List<String> distinct = new ArrayList<>();
+        for (int left = in.count(1); left > 0; left--) {
+            distinct.add(Software.printable(in.text()));
+        }
+        Map<ActorId, String> software = new HashMap<>();
+        for (Rumor rumor : gossip) {
+            long index = in.number();
+            if (index >= distinct.size()) {
+                throw new ProtocolException("a rumor names software " + index + " of " + distinct.size());
+            }
+            software.put(rumor.member().id(), distinct.get((int) index));
+        }
+        in.end();
+        software.values().removeIf(String::isEmpty);
+        return software;
+    }
 
     static SwimPacket readPacket(ByteReader in) {
         MemberRecord from = readMember(in);
@@ -97,7 +108,7 @@ private static Map<ActorId, String> readRumoredSoftware(ByteReader in, List<Rumo
             gossip.add(readRumor(in));
         }
         ByteReader software = in.field(Feature.NEIGHBOURS);
-return new SwimPacket(from, body, gossip, software == null ? Map.of() : readRumoredSoftware(software, gossip));
+        return new SwimPacket(from, body, gossip, software == null ? Map.of() : readRumoredSoftware(software, gossip));
     }
 
     static void write(ByteWriter out, PushPull view) {

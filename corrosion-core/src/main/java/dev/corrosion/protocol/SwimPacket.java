@@ -1,9 +1,9 @@
 package dev.corrosion.protocol;
 
-import java.util.Map;
 import dev.corrosion.ActorId;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A membership packet, sent as a datagram, or on a stream for a ping and its ack.
@@ -13,12 +13,17 @@ import java.util.List;
  * @param gossip as many rumors as fit, the most urgent first
  * @param software versions of the software that members in the rumors run
  */
-public record SwimPacket(MemberRecord from, Body body, List<Rumor> gossip, Map<ActorId, String> software) implements Message {
+public record SwimPacket(MemberRecord from, Body body, List<Rumor> gossip, Map<ActorId, String> software)
+        implements Message {
 
     public SwimPacket {
-        gossip = List.copyOf(gossip); software = Map.copyOf(software); }
+        gossip = List.copyOf(gossip);
+        software = Map.copyOf(software);
+    }
 
-public SwimPacket(MemberRecord from, Body body, List<Rumor> gossip) { this(from, body, gossip, Map.of()); }
+    public SwimPacket(MemberRecord from, Body body, List<Rumor> gossip) {
+        this(from, body, gossip, Map.of());
+    }
 
     /** The request or answer in a packet. */
     public sealed interface Body {}

@@ -1,6 +1,5 @@
 package dev.corrosion.protocol;
 
-import java.util.TreeMap;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.replica.Tombstones.Epoch;
 import dev.corrosion.feature.Feature;
@@ -14,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -150,8 +150,15 @@ final class SyncCodec {
                 quorum.absent().forEach(field::actor);
             });
         }
-if (!quorum.heard().isEmpty()) { out.field(Feature.NEIGHBOURS, field -> { field.varint(quorum.heard().size());
- quorum.heard().forEach((member, age) -> { field.actor(member); field.varint(age); }); }); }
+        if (!quorum.heard().isEmpty()) {
+            out.field(Feature.NEIGHBOURS, field -> {
+                field.varint(quorum.heard().size());
+                quorum.heard().forEach((member, age) -> {
+                    field.actor(member);
+                    field.varint(age);
+                });
+            });
+        }
     }
 
     private static QuorumView readQuorum(ByteReader in) {
@@ -165,9 +172,13 @@ if (!quorum.heard().isEmpty()) { out.field(Feature.NEIGHBOURS, field -> { field.
             absent.add(field.actor());
         }
         Map<ActorId, Long> heard = new TreeMap<>();
-ByteReader ages = in.field(Feature.NEIGHBOURS);
-if (ages != null) { for (int left = ages.count(ActorId.BYTES + 1); left > 0; left--) { heard.put(ages.actor(), ages.number()); } }
-return new QuorumView(current, absent, heard);
+        ByteReader ages = in.field(Feature.NEIGHBOURS);
+        if (ages != null) {
+            for (int left = ages.count(ActorId.BYTES + 1); left > 0; left--) {
+                heard.put(ages.actor(), ages.number());
+            }
+        }
+        return new QuorumView(current, absent, heard);
     }
 
     private static void writeRequest(ByteWriter out, SyncRequest request) {

@@ -172,9 +172,11 @@ public final class InitialSync {
         return start == Start.ALONE || !waiting ? SyncPhase.COMPLETE : SyncPhase.SEARCHING;
     }
 
-    boolean hasCompared(ActorId member) { return goals.containsKey(member); }
+    boolean hasCompared(ActorId member) {
+        return goals.containsKey(member);
+    }
 
-/** Returns whether a member is in the middle of its first copy, which shows that a cluster exists. */
+    /** Returns whether a member is in the middle of its first copy, which shows that a cluster exists. */
     boolean isPeerCopying() {
         return goals.values().stream().anyMatch(goal -> goal.phase() == SyncPhase.COPYING);
     }

@@ -1,13 +1,13 @@
 package dev.corrosion.sync;
 
-import java.util.Map;
-import java.util.HashMap;
-import java.time.Duration;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -25,7 +25,7 @@ final class Quorum {
     private final Set<ActorId> leaving = new HashSet<>();
 
     private final Map<ActorId, Long> heard = new HashMap<>();
-private long roundStart;
+    private long roundStart;
 
     void changed(ActorId member, Member.State state) {
         boolean wasAlive = alive.remove(member);
@@ -48,27 +48,32 @@ private long roundStart;
      * @param now a time at which all absent members were absent
      * @return whether absent members have lost their votes
      */
-boolean heard(ActorId member, long at, long now) {
+    boolean heard(ActorId member, long at, long now) {
         if (leaving.isEmpty()) {
             leaving.addAll(absent);
-            heard.clear(); roundStart = now;
+            heard.clear();
+            roundStart = now;
         }
-        if (leaving.isEmpty() || !alive.contains(member) || at - roundStart < 0) { return false; }
-boolean known = heard.containsKey(member);
-heard.merge(member, at, Math::max);
-if (known || !isMajority(heard.size())) { return false; }
+        if (leaving.isEmpty() || !alive.contains(member) || at - roundStart < 0) {
+            return false;
+        }
+        boolean known = heard.containsKey(member);
+        heard.merge(member, at, Math::max);
+        if (known || !isMajority(heard.size())) {
+            return false;
+        }
         dismiss(leaving::contains);
         return true;
     }
 
     /** Returns the members that were heard in the present round, with the milliseconds since then, rounded up. */
-Map<ActorId, Long> ages(long now) {
- Map<ActorId, Long> ages = new HashMap<>(leaving.isEmpty() ? Map.of() : heard);
- ages.replaceAll((member, at) -> Duration.ofNanos(now - at).toMillis() + 1);
- return ages;
-}
+    Map<ActorId, Long> ages(long now) {
+        Map<ActorId, Long> ages = new HashMap<>(leaving.isEmpty() ? Map.of() : heard);
+        ages.replaceAll((member, at) -> Duration.ofNanos(now - at).toMillis() + 1);
+        return ages;
+    }
 
-/** Gives votes to members that an earlier run or another node has counted. */
+    /** Gives votes to members that an earlier run or another node has counted. */
     void expect(Collection<ActorId> members) {
         members.stream().filter(member -> !alive.contains(member)).forEach(absent::add);
     }

@@ -1,10 +1,10 @@
 package dev.corrosion.sync;
 
-import java.util.function.Predicate;
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Event handled by the scheduler. */
 public sealed interface SyncEvent {
@@ -19,9 +19,9 @@ public sealed interface SyncEvent {
     record Linked(ActorId peer) implements SyncEvent {}
 
     /** Only these members are compared with from now on, unless there is a reason to ask another. */
-record NeighboursChanged(Predicate<ActorId> neighbours) implements SyncEvent {}
+    record NeighboursChanged(Predicate<ActorId> neighbours) implements SyncEvent {}
 
-/** A member is gone. */
+    /** A member is gone. */
     record PeerGone(ActorId peer) implements SyncEvent {}
 
     /** A peer has versions that this node lacks. */

@@ -1,6 +1,5 @@
 package dev.corrosion.sync;
 
-import java.util.function.Predicate;
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.sync.SyncEffect.Cancel;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ public final class SyncScheduler {
     private final RandomGenerator random;
     private final Map<ActorId, SyncPeer> peers = new LinkedHashMap<>();
     private Predicate<ActorId> neighbours = peer -> true;
-private long lastTask;
+    private long lastTask;
 
     public SyncScheduler(Duration interval, RandomGenerator random) {
         this.interval = interval;
@@ -57,8 +57,9 @@ private long lastTask;
             effects.add(nextTick());
         } else if (event instanceof SyncEvent.PeerUp up) {
             appeared(up.peer(), up.address(), effects);
-        } else if (event instanceof SyncEvent.NeighboursChanged changed) { neighboursChanged(changed.neighbours());
-} else if (event instanceof SyncEvent.PeerGone gone) {
+        } else if (event instanceof SyncEvent.NeighboursChanged changed) {
+            neighboursChanged(changed.neighbours());
+        } else if (event instanceof SyncEvent.PeerGone gone) {
             drop(peers.remove(gone.peer()), effects);
         } else if (event instanceof SyncEvent.LackNoticed noticed) {
             SyncPeer peer = peers.get(noticed.peer());
@@ -119,16 +120,21 @@ private long lastTask;
     }
 
     private void appeared(ActorId id, InetSocketAddress address, List<SyncEffect> effects) {
-        SyncPeer peer = new SyncPeer(id, address); peer.wanted = neighbours.test(id);
+        SyncPeer peer = new SyncPeer(id, address);
+        peer.wanted = neighbours.test(id);
         drop(peers.put(id, peer), effects);
     }
 
     private void neighboursChanged(Predicate<ActorId> next) {
- for (SyncPeer peer : peers.values()) { if (next.test(peer.id) != neighbours.test(peer.id)) { peer.wanted = peer.lacking || next.test(peer.id); } }
- neighbours = next;
-}
+        for (SyncPeer peer : peers.values()) {
+            if (next.test(peer.id) != neighbours.test(peer.id)) {
+                peer.wanted = peer.lacking || next.test(peer.id);
+            }
+        }
+        neighbours = next;
+    }
 
-private static void drop(@Nullable SyncPeer peer, List<SyncEffect> effects) {
+    private static void drop(@Nullable SyncPeer peer, List<SyncEffect> effects) {
         if (peer != null && peer.isBusy()) {
             effects.add(new Cancel(peer.task));
         }
@@ -194,7 +200,8 @@ private static void drop(@Nullable SyncPeer peer, List<SyncEffect> effects) {
     /** Starts comparisons with up to this many idle peers. */
     private void recruit(int count, long now) {
         List<SyncPeer> idle = new ArrayList<>(peers.values().stream()
-                .filter(peer -> neighbours.test(peer.id)).filter(peer -> !peer.isBusy() && !peer.wanted && peer.offers.isEmpty() && !peer.isResting(now))
+                .filter(peer -> neighbours.test(peer.id))
+                .filter(peer -> !peer.isBusy() && !peer.wanted && peer.offers.isEmpty() && !peer.isResting(now))
                 .toList());
         for (int i = 0; i < count && !idle.isEmpty(); i++) {
             idle.remove(random.nextInt(idle.size())).wanted = true;
@@ -207,7 +214,10 @@ private static void drop(@Nullable SyncPeer peer, List<SyncEffect> effects) {
             if (busy >= MAX_CONCURRENT) {
                 return;
             }
-            if ((peer.wanted || !peer.offers.isEmpty()) && !peer.isBusy() && !peer.isResting(now) && start(peer, effects, now)) {
+            if ((peer.wanted || !peer.offers.isEmpty())
+                    && !peer.isBusy()
+                    && !peer.isResting(now)
+                    && start(peer, effects, now)) {
                 busy++;
             }
         }

@@ -1,8 +1,8 @@
 package dev.corrosion.sync;
 
-import dev.corrosion.MembershipOptions;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.MembershipOptions;
 import dev.corrosion.SyncState;
 import dev.corrosion.SyncState.Phase;
 import dev.corrosion.ledger.RangeSet;
@@ -149,15 +149,22 @@ public final class SyncStateMachine {
 
     /** Records a message of a member, and returns whether that may change the state. */
     public boolean heard(ActorId member) {
-        return quorum.heard(member, updatedAt, updatedAt); }
+        return quorum.heard(member, updatedAt, updatedAt);
+    }
 
-/** Records the members that a peer has heard, with the milliseconds since then, from its answer to a request at that time. */
-public void heard(Map<ActorId, Long> ages, long askedAt) {
- ages.forEach((member, age) -> { if (age < retention.toMillis()) { quorum.heard(member, askedAt - Duration.ofMillis(age).toNanos(), updatedAt); } });
-}
+    /** Records the members that a peer has heard, with the milliseconds since then, from its answer to a request at that time. */
+    public void heard(Map<ActorId, Long> ages, long askedAt) {
+        ages.forEach((member, age) -> {
+            if (age < retention.toMillis()) {
+                quorum.heard(member, askedAt - Duration.ofMillis(age).toNanos(), updatedAt);
+            }
+        });
+    }
 
-/** Returns whether the node is new and has not compared with a member yet. */
-public boolean awaits(ActorId member) { return initial.phase() == SyncPhase.SEARCHING && !initial.hasCompared(member); }
+    /** Returns whether the node is new and has not compared with a member yet. */
+    public boolean awaits(ActorId member) {
+        return initial.phase() == SyncPhase.SEARCHING && !initial.hasCompared(member);
+    }
 
     /** Records that the files are damaged, which lasts until the node is opened again. */
     public void damaged(String reason) {
@@ -369,7 +376,8 @@ public boolean awaits(ActorId member) { return initial.phase() == SyncPhase.SEAR
         Set<ActorId> known = quorum.absent().isEmpty() ? Set.of() : members.get();
         return new QuorumView(
                 isCurrent(),
-                quorum.absent().stream().filter(known::contains).limit(MAX_TOLD).toList(), facts.sync().members().size() < MembershipOptions.SMALL ? Map.of() : quorum.ages(updatedAt));
+                quorum.absent().stream().filter(known::contains).limit(MAX_TOLD).toList(),
+                facts.sync().members().size() < MembershipOptions.SMALL ? Map.of() : quorum.ages(updatedAt));
     }
 
     /** Returns what must be stored. The time grows in steps of a hundredth of the retention. */

@@ -74,7 +74,7 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Checks whether a node answers at an address, without opening a link, and measures the {@link #roundTrip}. May take seconds. Transports that cannot
+     * Checks whether a node answers at an address, without opening a link. May take seconds. Transports that cannot
      * check assume that it does.
      */
     default CompletableFuture<Contact> probe(InetSocketAddress address) {

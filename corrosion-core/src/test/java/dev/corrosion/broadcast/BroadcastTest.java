@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -47,11 +46,7 @@ class BroadcastTest {
     private long now = 1_000_000;
 
     private Broadcast machine() {
-        return new Broadcast(
-                actor(SELF),
-                options,
-                (actor, version) -> applied.contains(new VersionId(actor, version)),
-                new Random(1));
+        return new Broadcast(actor(SELF), options, (actor, version) -> applied.contains(new VersionId(actor, version)));
     }
 
     @Test
@@ -107,51 +102,17 @@ class BroadcastTest {
     }
 
     @Test
-    void reachesEachMemberOnceInLargeCluster() {
-        view(LARGE);
-        Topology topology = topology(LARGE);
-        List<InetSocketAddress> reached = new ArrayList<>();
-        List<BroadcastPeer> wave = topology.targets(actor(SELF), region(SELF));
-        while (!wave.isEmpty()) {
-            List<BroadcastPeer> next = new ArrayList<>();
-            for (BroadcastPeer peer : wave) {
-                reached.add(peer.address());
-                topology.children(peer.id(), peer.region(), Topology.treeOf(actor(SELF))).stream()
-                        .filter(child -> !child.id().equals(actor(SELF)))
-                        .forEach(next::add);
-            }
-            wave = next;
-        }
-        assertThat(reached).containsExactlyInAnyOrderElementsOf(addresses(1, LARGE));
-    }
-
-    @Test
-    void relaysOnceAndNotifiesOtherRelays() {
+    void relaysOnceAndNotBackToSender() {
         view(LARGE);
         int origin = originRelayedBySelf();
         Changes changes = new Changes(List.of(part(origin, 1, 10)));
-        broadcast.on(received(origin, changes), now);
-        List<Send> sends = sends(new Flush());
-        Topology topology = topology(LARGE);
-        int tree = Topology.treeOf(actor(origin));
-        List<InetSocketAddress> children = topology.children(actor(SELF), region(SELF), tree).stream()
-                .filter(child -> !child.id().equals(actor(origin)))
-                .map(BroadcastPeer::address)
-                .toList();
-        assertThat(children).isNotEmpty();
-        assertThat(sends.get(0)).isEqualTo(new Send(changes, children));
-        List<InetSocketAddress> announced = sends.stream()
-                .filter(send -> send.message() instanceof Have)
-                .flatMap(send -> send.to().stream())
-                .toList();
-        Region own = topology.region(region(SELF));
-        assertThat(own).isNotNull();
-        List<InetSocketAddress> others = own.relays(tree).stream()
-                .filter(relay -> !relay.id().equals(actor(SELF)))
-                .map(BroadcastPeer::address)
-                .toList();
-        assertThat(announced).containsAll(others).hasSize(others.size() + 1);
+        List<BroadcastPeer> targets = routes(LARGE).targets(actor(origin));
+        BroadcastPeer sender = targets.get(0);
 
+        assertThat(sends(new Received(sender.id(), sender.address(), changes)))
+                .containsExactly(new Send(
+                        changes,
+                        targets.stream().skip(1).map(BroadcastPeer::address).toList()));
         assertThat(broadcast.on(received(origin, changes), now)).isEmpty();
         assertThat(broadcast.duplicates()).isEqualTo(1);
     }
@@ -187,7 +148,11 @@ class BroadcastTest {
         }
         assertThat(announced).isNotEmpty().allSatisfy(send -> assertThat(send.message())
                 .isEqualTo(new Have(List.of(new VersionId(actor(1), 1)))));
-        assertThat(announced.stream().mapToInt(send -> send.to().size()).sum()).isBetween(3, 4);
+        List<BroadcastPeer> expected = new ArrayList<>(routes(LARGE).announced());
+        expected.removeAll(routes(LARGE).targets(actor(1)));
+        assertThat(announced.stream().flatMap(send -> send.to().stream()))
+                .containsExactlyElementsOf(
+                        expected.stream().map(BroadcastPeer::address).toList());
         now += Duration.ofSeconds(10).toNanos();
         assertThat(broadcast.on(new Tick(), now)).isEmpty();
     }
@@ -195,7 +160,7 @@ class BroadcastTest {
     @Test
     void requestsMissingVersionFromEachAnnouncerTwice() {
         view(LARGE);
-        VersionId id = versionNotRelayedBySelf();
+        VersionId id = new VersionId(actor(1), 1);
         int near = sameRegion(1);
         int other = sameRegion(2);
         assertThat(sends(received(near, new Have(List.of(id))))).isEmpty();
@@ -214,7 +179,7 @@ class BroadcastTest {
     @Test
     void doesNotRequestVersionThatArrivesInTime() {
         view(LARGE);
-        VersionId id = versionNotRelayedBySelf();
+        VersionId id = new VersionId(actor(1), 1);
         sends(received(sameRegion(1), new Have(List.of(id))));
         int origin = (int) id.actor().value().getLeastSignificantBits();
         broadcast.on(received(origin, new Changes(List.of(part(origin, 1, 10)))), now);
@@ -393,37 +358,28 @@ class BroadcastTest {
     }
 
     private void view(int members) {
-        broadcast.on(new ViewChanged(topology(members), region(SELF)), now);
+        broadcast.on(new ViewChanged(routes(members)), now);
     }
 
-    private Topology topology(int members) {
+    private Routes routes(int members) {
         return Topology.empty(options)
                 .of(IntStream.range(0, members)
                         .mapToObj(i -> new BroadcastPeer(actor(i), address(i), region(i)))
-                        .toList());
+                        .toList())
+                .routesOf(actor(SELF));
     }
 
     private int originRelayedBySelf() {
         return IntStream.range(1, LARGE)
-                .filter(BroadcastTest::isRelayedBySelf)
+                .filter(this::isRelayedBySelf)
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static VersionId versionNotRelayedBySelf() {
-        int origin = IntStream.range(1, LARGE)
-                .filter(i -> !isRelayedBySelf(i))
-                .findFirst()
-                .orElseThrow();
-        return new VersionId(actor(origin), 1);
-    }
-
-    private static boolean isRelayedBySelf(int origin) {
-        Topology topology = new BroadcastTest().topology(LARGE);
-        Region own = topology.region(region(SELF));
-        return own != null
-                && own.relays(Topology.treeOf(actor(origin))).stream()
-                        .anyMatch(peer -> peer.id().equals(actor(SELF)));
+    private boolean isRelayedBySelf(int origin) {
+        List<BroadcastPeer> targets = routes(LARGE).targets(actor(origin));
+        return targets.size() > 1
+                && targets.stream().noneMatch(peer -> peer.id().equals(actor(origin)));
     }
 
     private static int sameRegion(int which) {
@@ -439,10 +395,8 @@ class BroadcastTest {
         BroadcastOptions defaults = BroadcastOptions.DEFAULT;
         return new BroadcastOptions(
                 defaults.directMembers(),
-                defaults.relays(),
-                defaults.fanOut(),
+                defaults.bridges(),
                 defaults.digestDelay(),
-                defaults.secondDigestDelay(),
                 defaults.patience(),
                 defaults.farPatience(),
                 bytesPerSecond,

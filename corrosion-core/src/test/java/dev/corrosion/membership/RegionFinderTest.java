@@ -23,8 +23,7 @@ class RegionFinderTest {
     private final Map<InetSocketAddress, Long> distances = new HashMap<>();
     private final Map<InetSocketAddress, Long> measured = new HashMap<>();
     private final List<MemberRecord> others = new ArrayList<>();
-    private final RegionFinder finder =
-            new RegionFinder(RegionOptions.DEFAULT, to -> measured.getOrDefault(to, RoundTrips.UNKNOWN), new Random(1));
+    private RegionFinder finder = finder(0);
     private String region = "";
     private long now;
     private int pings;
@@ -193,14 +192,43 @@ class RegionFinderTest {
 
     @Test
     void limitsPingsPerRegionAndPerStep() {
-        for (int i = 0; i < 10; i++) {
+        for (int i = 0; i < 12; i++) {
             members(100, "~" + i, 1 + 2 * i);
         }
         look(1);
-        assertThat(pings).isEqualTo(8);
+        assertThat(pings).isEqualTo(32);
         look(150);
         assertThat(now).isLessThan(TimeUnit.HOURS.toNanos(1));
-        assertThat(pings).isEqualTo(90);
+        assertThat(pings).isEqualTo(12 * 3 * 3);
+    }
+
+    @Test
+    void createsNoRegionWhileReadingsAreScattered() {
+        members(20, "~a", 1);
+        for (int reading : List.of(40, 9, 150, 22, 70, 14, 300, 31, 55, 18)) {
+            distances.replaceAll((to, nanos) -> millis(reading));
+            look(1);
+            assertThat(region).isEmpty();
+        }
+        distances.replaceAll((to, nanos) -> millis(1));
+        look(2);
+        assertThat(region).isEqualTo("~a");
+    }
+
+    @Test
+    void leavesFirstRegionToSmallestId() {
+        finder = finder(1000);
+        members(20, "", 1);
+        look(100);
+        assertThat(region).isEmpty();
+    }
+
+    private RegionFinder finder(int id) {
+        return new RegionFinder(
+                new ActorId(new UUID(id, 0)),
+                RegionOptions.DEFAULT,
+                to -> measured.getOrDefault(to, RoundTrips.UNKNOWN),
+                new Random(1));
     }
 
     private void look(int times) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,9 +26,32 @@ class SwimFleetTest {
 
     @Test
     @Tag("nightly")
-    void detectsCrashWithinFifteenSecondsInThousandNodes() {
+    void detectsCrashWithinFiveSecondsInThousandNodes() {
         assertThat(slowestDetection(100, 20, 5)).isLessThanOrEqualTo(Duration.ofSeconds(5));
-        assertThat(slowestDetection(1000, 2, 10)).isLessThanOrEqualTo(Duration.ofSeconds(15));
+        assertThat(slowestDetection(1000, 2, 10)).isLessThanOrEqualTo(Duration.ofSeconds(5));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"48, 12, 30", "100, 50, 60", "100, 90, 120"})
+    void findsEveryDeathWhenManyNodesDieAtOnce(int size, int dead, int seconds) {
+        List<Long> millis = new ArrayList<>();
+        for (int seed = 1; seed <= 7; seed++) {
+            SwimFleet fleet = new SwimFleet(size, Lifeguard.ON, 0, seed);
+            List<Long> seen = new ArrayList<>();
+            fleet.observe((observer, member, change, now) -> {
+                assertThat(member).isLessThan(dead);
+                if (change.after().state() == Member.State.DOWN) {
+                    seen.add(now);
+                }
+            });
+            long crashed = fleet.now();
+            IntStream.range(0, dead).forEach(fleet::crash);
+            fleet.run(Duration.ofSeconds(seconds));
+            assertThat(seen).hasSize(dead * (size - dead));
+            millis.add((seen.get(seen.size() - 1) - crashed) / 1_000_000);
+        }
+        millis.sort(null);
+        report("%d of %d nodes crash at once, seeds 1-7: all are DOWN everywhere after %s ms", dead, size, millis);
     }
 
     @Tag("long")

@@ -248,6 +248,24 @@ class SwimTest {
 
     @Tag("long")
     @Test
+    void declaresMemberDownThatOnlyItsNeighboursHaveBanned() {
+        SwimWorld world = new SwimWorld(12);
+        List<Node> nodes = world.cluster(40);
+        world.run(Duration.ofMinutes(1));
+        Node revoked = nodes.remove(20);
+        List<ActorId> neighbours =
+                revoked.swim.neighbours().stream().map(MemberRecord::id).toList();
+        revoked.crash();
+        nodes.stream().filter(node -> neighbours.contains(node.id())).forEach(node -> node.ban(revoked));
+        world.run(Duration.ofMinutes(1));
+
+        assertThat(nodes)
+                .filteredOn(node -> !neighbours.contains(node.id()))
+                .isNotEmpty()
+                .allMatch(node -> node.viewOf(revoked) == DOWN);
+    }
+
+    @Test
     void forgetsDownMembersAfterADay() {
         SwimWorld world = new SwimWorld(11);
         List<Node> nodes = world.cluster(3);

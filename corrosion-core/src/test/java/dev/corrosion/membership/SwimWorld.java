@@ -149,6 +149,9 @@ final class SwimWorld {
                     ask(exchange.with(), new SwimEvent.ViewRequested(exchange.view()));
                 } else if (effect instanceof SwimEffect.StartTimer timer) {
                     at(timer.delay(), () -> on(new SwimEvent.TimerFired(timer.timer())));
+                } else if (effect instanceof SwimEffect.Measure measure) {
+                    long nanos = roundTrip.applyAsLong(address, measure.address());
+                    deliver(this, measure.address(), true, to -> on(new SwimEvent.Measured(to.address, nanos)));
                 } else if (effect instanceof SwimEffect.ResolveSeeds) {
                     at(LATENCY, () -> on(new SwimEvent.SeedsResolved(seeds)));
                 } else if (effect instanceof SwimEffect.IdentityConflict conflict) {

@@ -38,6 +38,13 @@ class WholeRowsWireTest {
                         false,
                         SyncPhase.SEARCHING,
                         new QuorumView(true, List.of(new ActorId(new UUID(1, 2))))),
+                new SyncEqual(
+                        true,
+                        SyncPhase.COMPLETE,
+                        new QuorumView(
+                                true,
+                                List.of(new ActorId(new UUID(1, 2))),
+                                Map.of(new ActorId(new UUID(3, 4)), 1500L))),
                 new RowsIncomplete(List.of(ROW, ROW)),
                 new RowsConfirmed(List.of(true, false)))) {
             assertThat(Wire.decode(Wire.encode(message, Software.current()))).isEqualTo(message);

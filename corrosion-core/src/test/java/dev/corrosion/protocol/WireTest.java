@@ -12,6 +12,7 @@ import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.crdt.compare.KeyRange;
 import dev.corrosion.crdt.compare.RowDigest;
 import dev.corrosion.crdt.replica.IncompleteRow;
+import dev.corrosion.feature.Software;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.ledger.Horizon;
@@ -187,6 +188,16 @@ class WireTest {
                 assertThat(expected).hasMessageMatching("(?s).+");
             }
         }
+    }
+
+    @Test
+    void sendsSoftwareInRumorsOnlyToPeersThatUnderstandIt() {
+        List<Rumor> rumors = List.of(new Rumor(MEMBER), new Rumor(OTHER));
+        SwimPacket packet = new SwimPacket(MEMBER, new SwimPacket.Gossip(), rumors, Map.of(OTHER.id(), "1.2.3"));
+
+        assertThat(Wire.decode(Wire.encode(packet, Software.current()))).isEqualTo(packet);
+        assertThat(Wire.encode(packet, Software.UNANNOUNCED))
+                .isEqualTo(Wire.encode(new SwimPacket(MEMBER, new SwimPacket.Gossip(), rumors)));
     }
 
     @Test

@@ -23,7 +23,7 @@ class QuorumTest {
     }
 
     private void hear(int from, int to) {
-        IntStream.rangeClosed(from, to).forEach(i -> quorum.heard(member(i)));
+        IntStream.rangeClosed(from, to).forEach(i -> quorum.heard(member(i), 0, 0));
     }
 
     @ParameterizedTest
@@ -38,6 +38,18 @@ class QuorumTest {
             }
             assertThat(quorum.hasMajority()).as("%d of %d", side, size).isEqualTo(2 * side > size);
         }
+    }
+
+    @Test
+    void countsOnlyMembersThatWereHeardAfterTheAbsenceBegan() {
+        set(State.ALIVE, 1, 20);
+        set(State.DOWN, 20, 20);
+
+        IntStream.range(1, 20).forEach(i -> quorum.heard(member(i), 99, 100));
+        assertThat(quorum.absent()).containsExactly(member(20));
+
+        IntStream.range(1, 20).forEach(i -> quorum.heard(member(i), 101, 200));
+        assertThat(quorum.absent()).isEmpty();
     }
 
     @Test

@@ -101,7 +101,7 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
                 tables,
                 () -> DatabaseSize.measure(context.database(), readers));
         members.addNeighbourListener(client::neighboursChanged);
-members.addListener(new MemberView.Listener() {
+        members.addListener(new MemberView.Listener() {
             @Override
             public void memberChanged(@Nullable MemberRecord before, MemberRecord after) {
                 client.memberChanged(before, after);

@@ -1,7 +1,5 @@
 package dev.corrosion.node.antientropy;
 
-import java.util.HashMap;
-import dev.corrosion.node.runtime.Neighbourhood;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.Timing;
@@ -15,6 +13,7 @@ import dev.corrosion.node.replication.ApplyQueue;
 import dev.corrosion.node.replication.HoldBackStatus;
 import dev.corrosion.node.replication.ReceivedVersions;
 import dev.corrosion.node.runtime.EventLoop;
+import dev.corrosion.node.runtime.Neighbourhood;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.SingleReplyExchange;
@@ -45,6 +44,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -90,14 +90,14 @@ public final class SyncClient {
     /** Whether this node started with an empty database and has lacked most of each peer since. On the event loop. */
     private boolean joining;
 
-/** Whether the scheduler is limited to the neighbours. On the event loop. */
-private boolean large;
+    /** Whether the scheduler is limited to the neighbours. On the event loop. */
+    private boolean large;
 
     /** Members that are alive or suspect. On the event loop. */
     private final Set<ActorId> present = new HashSet<>();
 
     /** Running exchanges, with the times at which they began. On the event loop. */
-private final Map<Long, Long> running = new HashMap<>();
+    private final Map<Long, Long> running = new HashMap<>();
 
     /** @param size returns the size of this database; does not block or fail */
     SyncClient(
@@ -175,12 +175,18 @@ private final Map<Long, Long> running = new HashMap<>();
     }
 
     /** On the event loop. */
-void neighboursChanged(Neighbourhood next) {
- if (large || next.isLarge()) { large = next.isLarge(); handle(new SyncEvent.NeighboursChanged(large ? next.members()::contains : peer -> true)); }
-}
+    void neighboursChanged(Neighbourhood next) {
+        if (large || next.isLarge()) {
+            large = next.isLarge();
+            handle(new SyncEvent.NeighboursChanged(large ? next.members()::contains : peer -> true));
+        }
+    }
 
-/** Handles a membership change. On the event loop. */
-    public void memberChanged(@Nullable MemberRecord before, MemberRecord after) { if (after.id().equals(self)) { return; }
+    /** Handles a membership change. On the event loop. */
+    public void memberChanged(@Nullable MemberRecord before, MemberRecord after) {
+        if (after.id().equals(self)) {
+            return;
+        }
         if (!after.isPresent()) {
             if (present.remove(after.id()) && !holdBack.versions().isEmpty()) {
                 queue.submit(new ApplyEvent.PeerGone(after.id()));
@@ -279,8 +285,10 @@ void neighboursChanged(Neighbourhood next) {
         rows.ask(compare.address());
         boolean tellsQuorum = transport.understands(compare.address(), Feature.QUORUM);
         Long askedAt = running.get(compare.task());
-if (askedAt != null) { progress.heard(found.quorum().heard(), askedAt); }
-progress.compared(compare.peer(), found.phase(), tellsQuorum ? found.quorum() : QuorumView.UNKNOWN, lacking);
+        if (askedAt != null) {
+            progress.heard(found.quorum().heard(), askedAt);
+        }
+        progress.compared(compare.peer(), found.phase(), tellsQuorum ? found.quorum() : QuorumView.UNKNOWN, lacking);
         tombstones.compared();
         if (found.epoch() != null) {
             tombstones.offered(found.epoch());

@@ -1,6 +1,5 @@
 package dev.corrosion.node.antientropy;
 
-import dev.corrosion.node.runtime.Neighbourhood;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
@@ -9,6 +8,7 @@ import dev.corrosion.crdt.HiddenTable;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.Applier;
 import dev.corrosion.node.runtime.MemberView;
+import dev.corrosion.node.runtime.Neighbourhood;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.QuorumView;
@@ -52,7 +52,7 @@ public final class SyncProgress {
 
     private record DatedView(QuorumView quorum, long at) {}
 
-private final NodeContext context;
+    private final NodeContext context;
     private final MemberView members;
     private final Applier applier;
     private final SyncStateMachine machine;
@@ -152,9 +152,11 @@ private final NodeContext context;
     }
 
     /** See {@link SyncStateMachine#heard(Map, long)}. On the event loop. */
-void heard(Map<ActorId, Long> ages, long askedAt) { machine.heard(ages, askedAt); }
+    void heard(Map<ActorId, Long> ages, long askedAt) {
+        machine.heard(ages, askedAt);
+    }
 
-/** Records a comparison, with the versions that the peer has and this node lacks. On the event loop. */
+    /** Records a comparison, with the versions that the peer has and this node lacks. On the event loop. */
     void compared(ActorId peer, SyncPhase reached, QuorumView theirs, Map<ActorId, RangeSet> lacking) {
         last = context.clock().instant();
         Set<ActorId> left = theirs.absent().isEmpty() ? Set.of() : ids(member -> member.state() == Member.State.LEFT);
@@ -204,8 +206,9 @@ void heard(Map<ActorId, Long> ages, long askedAt) { machine.heard(ages, askedAt)
             return;
         }
         machine.received(actor -> context.ledger().of(actor).applied().plus(applier.rejected(actor)));
-        long now = context.loop().now(); machine.update(facts(client.present(), client.snapshotProgress()), now);
-view = new DatedView(machine.view(() -> ids(member -> true)), now);
+        long now = context.loop().now();
+        machine.update(facts(client.present(), client.snapshotProgress()), now);
+        view = new DatedView(machine.view(() -> ids(member -> true)), now);
         store();
         if (marked && machine.hasFirstCopy()) {
             clearMark();
@@ -300,11 +303,14 @@ view = new DatedView(machine.view(() -> ids(member -> true)), now);
                 && machine.needsComparison()
                 && !asking.present().isEmpty()) {
             Neighbourhood neighbourhood = members.neighbourhood();
-List<ActorId> peers = List.copyOf(neighbourhood.members());
-asking.lacking(peers.get(ticks / COMPARE_TICKS % peers.size()));
-if (context.self().equals(neighbourhood.coordinator()) && peers.stream().noneMatch(machine::awaits)) {
-// New nodes begin a cluster only if no member has data. The coordinator finds that out, and is then the source of the others.
-asking.present().stream().filter(machine::awaits).sorted().forEach(asking::lacking); }
+            List<ActorId> peers = List.copyOf(neighbourhood.members());
+            asking.lacking(peers.get(ticks / COMPARE_TICKS % peers.size()));
+            if (context.self().equals(neighbourhood.coordinator())
+                    && peers.stream().noneMatch(machine::awaits)) {
+                // New nodes begin a cluster only if no member has data. The coordinator finds that out, and is then the
+                // source of the others.
+                asking.present().stream().filter(machine::awaits).sorted().forEach(asking::lacking);
+            }
         }
         if (ticks % LOG_TICKS == 0) {
             state.unavailable().ifPresent(reason -> log.info("Clients are refused, because {}", reason));
@@ -351,7 +357,13 @@ asking.present().stream().filter(machine::awaits).sorted().forEach(asking::lacki
     }
 
     QuorumView view() {
-        DatedView last = view; return last.quorum().heard().isEmpty() ? last.quorum() : last.quorum().after(Duration.ofNanos(context.loop().now() - last.at()).toMillis() + 1);
+        DatedView last = view;
+        return last.quorum().heard().isEmpty()
+                ? last.quorum()
+                : last.quorum()
+                        .after(Duration.ofNanos(context.loop().now() - last.at())
+                                        .toMillis()
+                                + 1);
     }
 
     public SyncState state() {

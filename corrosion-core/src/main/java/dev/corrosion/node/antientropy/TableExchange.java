@@ -228,17 +228,23 @@ public final class TableExchange {
             state++;
         }
         logConflicts();
-if (members.neighbourhood().isLarge()) {
-// The declaring node has no link to most members, so each node passes the news on.
-context.loop().execute(this::meetNeighbours); }
+        if (members.neighbourhood().isLarge()) {
+            // The declaring node has no link to most members, so each node passes the news on.
+            context.loop().execute(this::meetNeighbours);
+        }
     }
 
     /** Tells the linked members of a schema that was applied while the node runs. */
     @SuppressWarnings("FutureReturnValueIgnored") // the others learn it with the next comparisons
     public void migrated() {
-        learn(List.of()).thenRun(this::meetNeighbours); }
+        learn(List.of()).thenRun(this::meetNeighbours);
+    }
 
-private void meetNeighbours() { members.neighbours().forEach(member -> { var unused = meet(member.id(), member.address()); }); }
+    private void meetNeighbours() {
+        members.neighbours().forEach(member -> {
+            var unused = meet(member.id(), member.address());
+        });
+    }
 
     private synchronized void logConflicts() {
         List<String> conflicts = conflicts();

@@ -1,22 +1,23 @@
 package dev.corrosion.node.members;
 
-import dev.corrosion.feature.Payload;
-import java.util.List;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.TreeMap;
-import java.util.stream.Stream;
-import java.net.InetSocketAddress;
-import org.jspecify.annotations.Nullable;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.feature.Payload;
 import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.Message;
+import dev.corrosion.protocol.PushPull;
 import dev.corrosion.protocol.Rumor;
 import dev.corrosion.protocol.SwimPacket;
-import dev.corrosion.protocol.PushPull;
-import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.transport.Transport;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** The other members with the versions of their software, which the state machine does not know. Event loop only. */
 final class MemberList {
 
@@ -46,13 +47,16 @@ final class MemberList {
     }
 
     boolean isPresentAt(InetSocketAddress address) {
-        return records().stream().anyMatch(member -> member.isPresent() && member.address().equals(address));
+        return records().stream()
+                .anyMatch(member -> member.isPresent() && member.address().equals(address));
     }
 
     /** Returns the version of the software in that run of a member; null if it is not known. */
     @Nullable String software(MemberRecord member) {
         Entry known = entries.get(member.id());
-        return known != null && known.record().startedAt() == member.startedAt() ? known.member().software() : null;
+        return known != null && known.record().startedAt() == member.startedAt()
+                ? known.member().software()
+                : null;
     }
 
     /** Adds the software of the members to a view, and leaves other messages as they are. */

@@ -1,8 +1,5 @@
 package dev.corrosion.node.members;
 
-import java.util.function.Consumer;
-import java.util.stream.Stream;
-import dev.corrosion.node.runtime.Neighbourhood;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.feature.Software;
@@ -13,6 +10,7 @@ import dev.corrosion.membership.SwimEffect;
 import dev.corrosion.membership.SwimEvent;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.MemberView;
+import dev.corrosion.node.runtime.Neighbourhood;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.PeerQuota;
@@ -26,6 +24,7 @@ import dev.corrosion.protocol.SwimPacket;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.store.SqlErrors;
 import dev.corrosion.sync.SyncStateMachine;
+import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.ExchangeResponder;
 import dev.corrosion.transport.Peer;
@@ -34,18 +33,18 @@ import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,8 +72,6 @@ public final class Membership implements MemberView {
     /** Log lines about state changes in each {@link RateLimitedLog#QUIET}: enough for a large cluster that starts. */
     static final int MAX_LINES = 1000;
 
-    
-
     private record Conflict(InetSocketAddress address, long since, long lastSeen) {}
 
     private final EventLoop loop;
@@ -85,7 +82,7 @@ public final class Membership implements MemberView {
     private final Clock clock;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Swim swim;
-private final NeighbourLinks links;
+    private final NeighbourLinks links;
     private final IncarnationCheck plausible;
     private final MemberRuns runs;
     private final PeerQuota inbox;
@@ -134,8 +131,12 @@ private final NeighbourLinks links;
                 return members;
             }
         });
-        this.links = new NeighbourLinks(context.self(), loop, to -> transport.sendDatagram(to, Wire.payload(new SwimPacket(self, new SwimPacket.Gossip(), List.of()))));
-this.lines = new RateLimitedLog(log, MAX_LINES, loop::now);
+        this.links = new NeighbourLinks(
+                context.self(),
+                loop,
+                to -> transport.sendDatagram(
+                        to, Wire.payload(new SwimPacket(self, new SwimPacket.Gossip(), List.of()))));
+        this.lines = new RateLimitedLog(log, MAX_LINES, loop::now);
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
         this.swim = new Swim(
                 new SwimConfig(context.options().membership(), Transport.MAX_DATAGRAM_BYTES),
@@ -266,9 +267,15 @@ this.lines = new RateLimitedLog(log, MAX_LINES, loop::now);
         listeners.add(listener);
     }
 
-@Override public void addNeighbourListener(Consumer<Neighbourhood> listener) { links.addListener(listener); }
+    @Override
+    public void addNeighbourListener(Consumer<Neighbourhood> listener) {
+        links.addListener(listener);
+    }
 
-@Override public Neighbourhood neighbourhood() { return links.current(); }
+    @Override
+    public Neighbourhood neighbourhood() {
+        return links.current();
+    }
 
     @Override
     public List<MemberRecord> members() {
@@ -401,28 +408,51 @@ this.lines = new RateLimitedLog(log, MAX_LINES, loop::now);
         setSoftware(sender(message), from.software().version());
         if (message instanceof PushPull view) {
             learnSoftware(view.members().stream(), view.software());
-} else if (message instanceof SwimPacket packet && !packet.software().isEmpty()) { learnSoftware(packet.gossip().stream().map(Rumor::member), packet.software()); } }
+        } else if (message instanceof SwimPacket packet && !packet.software().isEmpty()) {
+            learnSoftware(packet.gossip().stream().map(Rumor::member), packet.software());
+        }
+    }
 
-private void learnSoftware(Stream<MemberRecord> named, Map<ActorId, String> software) {
- named.filter(member -> shown.software(member) == null).forEach(member -> setSoftware(member, software.get(member.id())));
-}
+    private void learnSoftware(Stream<MemberRecord> named, Map<ActorId, String> software) {
+        named.filter(member -> shown.software(member) == null)
+                .forEach(member -> setSoftware(member, software.get(member.id())));
+    }
 
-private void setSoftware(MemberRecord member, @Nullable String software) {
- MemberRecord known = shown.find(member.id());
- if (software != null && known != null && known.startedAt() == member.startedAt() && !software.equals(shown.software(known))) { show(known, software); }
-}
+    private void setSoftware(MemberRecord member, @Nullable String software) {
+        MemberRecord known = shown.find(member.id());
+        if (software != null
+                && known != null
+                && known.startedAt() == member.startedAt()
+                && !software.equals(shown.software(known))) {
+            show(known, software);
+        }
+    }
 
-private void show(MemberRecord member, @Nullable String software) {
+    private void show(MemberRecord member, @Nullable String software) {
         journal.put(member, software, clock.millis());
         runs.saw(member);
         shown.put(member, software);
         stale = true;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the transport keeps the round trip of a probe
-private void carryOut(SwimEffect effect) {
+    @SuppressWarnings("FutureReturnValueIgnored") // a probe does not fail
+    private void measure(InetSocketAddress address) {
+        long begun = loop.now();
+        transport.probe(address).thenAccept(contact -> {
+            if (contact == Contact.ANSWERED) {
+                SwimEvent measured = new SwimEvent.Measured(address, loop.now() - begun);
+                loop.execute(() -> handle(measured));
+            }
+        });
+    }
+
+    private void carryOut(SwimEffect effect) {
         if (effect instanceof SwimEffect.Send send) {
-            transport.sendDatagram(send.to(), neighbourhood().isLarge() ? shown.encodeWithSoftware(send.packet()) : Wire.payload(send.packet())); } else if (effect instanceof SwimEffect.Measure measure) { transport.probe(measure.address());
+            transport.sendDatagram(
+                    send.to(),
+                    neighbourhood().isLarge() ? shown.encodeWithSoftware(send.packet()) : Wire.payload(send.packet()));
+        } else if (effect instanceof SwimEffect.Measure measure) {
+            measure(measure.address());
         } else if (effect instanceof SwimEffect.StreamPing ping) {
             ask(ping.to(), ping.packet());
         } else if (effect instanceof SwimEffect.Exchange exchange) {
@@ -449,8 +479,6 @@ private void carryOut(SwimEffect effect) {
             }
         }
     }
-
-    
 
     private void selfChanged(MemberRecord after) {
         MemberRecord before = self;
@@ -552,7 +580,9 @@ private void carryOut(SwimEffect effect) {
             return;
         }
         stale = false;
-        members = shown.records(); view = shown.members(); links.update(self, members, swim.neighbours());
+        members = shown.records();
+        view = shown.members();
+        links.update(self, members, swim.neighbours());
         published.tryEmitNext(view).orThrow();
         List<SwimEffect.MemberChanged> news = List.copyOf(untold);
         untold.clear();

@@ -1,24 +1,25 @@
 package dev.corrosion.node.members;
 
-import dev.corrosion.broadcast.Routes;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.Comparator;
-import java.util.Collections;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
-import java.time.Duration;
-import java.net.InetSocketAddress;
 import dev.corrosion.ActorId;
 import dev.corrosion.MembershipOptions;
-import dev.corrosion.protocol.MemberRecord;
-import dev.corrosion.broadcast.Topology;
-import dev.corrosion.broadcast.BroadcastPeer;
 import dev.corrosion.broadcast.BroadcastOptions;
+import dev.corrosion.broadcast.BroadcastPeer;
+import dev.corrosion.broadcast.Routes;
+import dev.corrosion.broadcast.Topology;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.Neighbourhood;
+import dev.corrosion.protocol.MemberRecord;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
 /** Computes the {@link Neighbourhood} from the members, and keeps its links open. Event loop only, except for {@link #current}. */
 final class NeighbourLinks {
 

@@ -1,6 +1,5 @@
 package dev.corrosion.node.replication;
 
-import java.util.Comparator;
 import dev.corrosion.AcknowledgedWrite;
 import dev.corrosion.Acknowledgement;
 import dev.corrosion.ActorId;
@@ -29,6 +28,7 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -179,8 +179,8 @@ public final class Acknowledgements {
         List<Member> present = new ArrayList<>(
                 members.view().stream().filter(Member::isPresent).toList());
         Collections.shuffle(present, random);
-Set<ActorId> neighbours = members.neighbourhood().members();
-present.sort(Comparator.comparing(member -> !neighbours.contains(member.id())));
+        Set<ActorId> neighbours = members.neighbourhood().members();
+        present.sort(Comparator.comparing(member -> !neighbours.contains(member.id())));
         Set<String> regions = new HashSet<>(Set.of(members.region()));
         List<Member> asked = new ArrayList<>();
         List<Member> others = new ArrayList<>();
@@ -215,17 +215,27 @@ present.sort(Comparator.comparing(member -> !neighbours.contains(member.id())));
             Payload question = Wire.payload(new AwaitVersion(
                     result.actorId(), result.version(), wanted.timeout().toMillis()));
             loop.schedule(wanted.timeout(), () -> end(false));
-            // Each member that is no neighbour costs a handshake, so those that the neighbours make unnecessary are asked only after a delay.
-Set<ActorId> neighbours = members.neighbourhood().members();
-Set<String> regions = new HashSet<>(Set.of(members.region()));
-List<Member> reserve = new ArrayList<>();
-for (Member member : asked) {
- if (neighbours.contains(member.id())) { isNew(member, regions); ask(member, question); } else { reserve.add(member); }
-}
-if (!reserve.isEmpty()) {
- boolean suffice = asked.size() - reserve.size() >= wanted.nodes() && regions.size() >= wanted.regions();
- loop.schedule(suffice ? wanted.timeout().dividedBy(4) : Duration.ZERO, () -> { if (!outcome.isDone()) { reserve.forEach(member -> ask(member, question)); } });
-}
+            // Each member that is no neighbour costs a handshake, so those that the neighbours make unnecessary are
+            // asked only after a delay.
+            Set<ActorId> neighbours = members.neighbourhood().members();
+            Set<String> regions = new HashSet<>(Set.of(members.region()));
+            List<Member> reserve = new ArrayList<>();
+            for (Member member : asked) {
+                if (neighbours.contains(member.id())) {
+                    isNew(member, regions);
+                    ask(member, question);
+                } else {
+                    reserve.add(member);
+                }
+            }
+            if (!reserve.isEmpty()) {
+                boolean suffice = asked.size() - reserve.size() >= wanted.nodes() && regions.size() >= wanted.regions();
+                loop.schedule(suffice ? wanted.timeout().dividedBy(4) : Duration.ZERO, () -> {
+                    if (!outcome.isDone()) {
+                        reserve.forEach(member -> ask(member, question));
+                    }
+                });
+            }
             endIfEnough();
         }
 

@@ -6,8 +6,6 @@ import dev.corrosion.broadcast.Broadcast;
 import dev.corrosion.broadcast.BroadcastEffect;
 import dev.corrosion.broadcast.BroadcastEvent;
 import dev.corrosion.broadcast.BroadcastOptions;
-import dev.corrosion.broadcast.BroadcastPeer;
-import dev.corrosion.broadcast.Topology;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.node.runtime.EventLoop;
@@ -18,7 +16,6 @@ import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.protocol.Changes;
 import dev.corrosion.protocol.Have;
-import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.VersionHead;
 import dev.corrosion.protocol.VersionPart;
@@ -27,7 +24,6 @@ import dev.corrosion.protocol.Wire;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -50,19 +46,18 @@ public final class Broadcaster {
     /** Received bytes that may wait for the event loop before the peer is held back. */
     private static final long MAX_AHEAD_BYTES = 1L << 20;
 
-    
     private final EventLoop loop;
     private final Transport transport;
     private final ApplyQueue queue;
     private final NodeCounters counters;
-    
+
     private final Broadcast broadcast;
     private final WriteGuard guard;
     private final Predicate<ReceivedVersions> mergeable;
     private final Supplier<Horizon> horizons;
     private final Consumer<ActorId> lacking;
     private final RateLimitedLog warnings;
-    
+
     private Horizon horizon = Horizon.NONE;
 
     /** Completes when there is room for further messages after the last delivery. */
@@ -87,21 +82,21 @@ public final class Broadcaster {
             Predicate<ReceivedVersions> mergeable,
             Supplier<Horizon> horizons,
             Consumer<ActorId> lacking) {
-        
+
         this.loop = context.loop();
         this.transport = context.transport();
         this.queue = queue;
         this.counters = context.counters();
-        
+
         this.guard = guard;
         this.mergeable = mergeable;
         this.horizons = horizons;
         this.lacking = lacking;
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
-        
-        this.broadcast = new Broadcast(context.self(),
-                options,
-                (actor, version) -> context.ledger().of(actor).contains(version));
+
+        this.broadcast = new Broadcast(context.self(), options, (actor, version) -> context.ledger()
+                .of(actor)
+                .contains(version));
         members.addNeighbourListener(neighbourhood -> handle(new BroadcastEvent.ViewChanged(neighbourhood.routes())));
     }
 
@@ -203,8 +198,6 @@ public final class Broadcaster {
     public void shed(InetSocketAddress to) {
         loop.execute(() -> handle(new BroadcastEvent.Shed(to)));
     }
-
-    
 
     /** Returns the load of the queue of outgoing changes, for all peers together. Any thread. */
     public NodeActivity.Queue outbox() {

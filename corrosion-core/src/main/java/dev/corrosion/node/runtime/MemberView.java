@@ -1,13 +1,13 @@
 package dev.corrosion.node.runtime;
 
-import java.util.Set;
-import java.util.function.Consumer;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.sync.SyncStateMachine;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Members of the cluster, as other components of the node see them. Thread-safe. */
@@ -52,16 +52,18 @@ public interface MemberView {
 
     Neighbourhood neighbourhood();
 
-/** Registers a listener that is called on the event loop when the present members change, before any {@link Listener}. */
-void addNeighbourListener(Consumer<Neighbourhood> listener);
+    /** Registers a listener that is called on the event loop when the present members change, before any {@link Listener}. */
+    void addNeighbourListener(Consumer<Neighbourhood> listener);
 
-/** Returns the present members to which this node keeps links, ordered by ID. */
-default List<MemberRecord> neighbours() {
- Set<ActorId> ids = neighbourhood().members();
- return members().stream().filter(member -> member.isPresent() && ids.contains(member.id())).toList();
-}
+    /** Returns the present members to which this node keeps links, ordered by ID. */
+    default List<MemberRecord> neighbours() {
+        Set<ActorId> ids = neighbourhood().members();
+        return members().stream()
+                .filter(member -> member.isPresent() && ids.contains(member.id()))
+                .toList();
+    }
 
-default Optional<MemberRecord> find(ActorId id) {
+    default Optional<MemberRecord> find(ActorId id) {
         return members().stream().filter(member -> member.id().equals(id)).findFirst();
     }
 }

@@ -1,9 +1,10 @@
 package dev.corrosion.node.runtime;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.broadcast.Routes;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import dev.corrosion.ActorId;
+
 /**
  * The members to which this node keeps links. Periodic work uses only these, so that an idle node needs no handshakes.
  *
@@ -12,7 +13,8 @@ import dev.corrosion.ActorId;
  * @param coordinator the present member with the smallest ID, which may be this node. It does the rare work that needs contact with every
  *     member. Nodes may disagree about it without harm. Null in a small cluster, where each node has that contact
  */
-public record Neighbourhood(Set<ActorId> members, Routes routes, @Nullable ActorId coordinator) {
+public record Neighbourhood(
+        Set<ActorId> members, Routes routes, @Nullable ActorId coordinator) {
 
     /** Returns whether the cluster has too many members for a link between each pair. */
     public boolean isLarge() {

@@ -84,7 +84,8 @@ public final class ClockSkew {
     private void meet(MemberRecord member) {
         if (offsets.isEmpty()
                 && member.state() == Member.State.ALIVE
-                && isNeeded() && present().equals(List.of(member))) {
+                && isNeeded()
+                && present().equals(List.of(member))) {
             measure(member);
         }
     }
@@ -122,9 +123,11 @@ public final class ClockSkew {
     }
 
     /** Returns the members that can be asked without a handshake. */
-List<MemberRecord> neighbours() { return members.neighbours(); }
+    List<MemberRecord> neighbours() {
+        return members.neighbours();
+    }
 
-/** Returns the other members that are alive or suspect, ordered by ID. */
+    /** Returns the other members that are alive or suspect, ordered by ID. */
     List<MemberRecord> present() {
         return members.members().stream()
                 .filter(MemberRecord::isPresent)

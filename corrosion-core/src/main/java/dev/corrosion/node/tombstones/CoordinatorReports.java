@@ -1,12 +1,13 @@
 package dev.corrosion.node.tombstones;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
-import java.util.Map;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
-import dev.corrosion.ActorId;
 import dev.corrosion.protocol.MemberRecord;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Decides when a node of a large cluster compares with the coordinator. Moving the horizon needs the ledger of every member (G1, G4).
  * If each node gathered them, each pair of nodes would need a handshake, so only the coordinator does. Not thread-safe.
@@ -39,7 +40,8 @@ final class CoordinatorReports {
             writtenAt = now;
         }
         Report report = new Report(coordinator.id(), coordinator.startedAt(), horizon);
-        boolean active = here.values().stream().anyMatch(versions -> versions.head() > 0) && isWithin(now - writtenAt, retention.multipliedBy(ACTIVE_RETENTIONS));
+        boolean active = here.values().stream().anyMatch(versions -> versions.head() > 0)
+                && isWithin(now - writtenAt, retention.multipliedBy(ACTIVE_RETENTIONS));
         if (!active || (report.equals(last) && isWithin(now - reportedAt, retention.dividedBy(PER_RETENTION)))) {
             return false;
         }

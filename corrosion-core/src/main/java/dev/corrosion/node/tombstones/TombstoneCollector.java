@@ -1,6 +1,5 @@
 package dev.corrosion.node.tombstones;
 
-import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.crdt.replica.Replica;
@@ -16,6 +15,7 @@ import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.protocol.HorizonMismatch;
+import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseClosedException;
 import dev.corrosion.store.SqlErrors;
@@ -106,8 +106,8 @@ public final class TombstoneCollector {
         /** Local rows were recorded again, as this version, which is committed and must now be published. */
         void recorded(long version);
 
-/** A member must be shown the ledger of this node. */
-void compareWith(ActorId member);
+        /** A member must be shown the ledger of this node. */
+        void compareWith(ActorId member);
     }
 
     private final NodeContext context;
@@ -124,7 +124,7 @@ void compareWith(ActorId member);
     private final TombstoneRule rule;
     private final RateLimitedLog partings;
     private final HorizonMismatches lacks;
-private final CoordinatorReports reports;
+    private final CoordinatorReports reports;
     private final AtomicLong returns = new AtomicLong();
 
     /** Members that need a snapshot of this side. */
@@ -176,7 +176,7 @@ private final CoordinatorReports reports;
         this.grace = retention.compareTo(LONGEST_GRACE) < 0 ? retention : LONGEST_GRACE;
         this.lacks = new HorizonMismatches(grace);
         this.reports = new CoordinatorReports(retention);
-this.completePeerAt = loop.now();
+        this.completePeerAt = loop.now();
         this.members = members;
         this.partings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
         this.known = HorizonFingerprint.of(state.horizon());
@@ -205,7 +205,8 @@ this.completePeerAt = loop.now();
     private void scheduleNext() {
         loop.schedule(pause(), () -> {
             returning.removeIf(peer -> members.find(peer).isEmpty());
-            keepFirstEpoch(); report();
+            keepFirstEpoch();
+            report();
             beginGeneration();
             collect();
             scheduleNext();
@@ -213,13 +214,17 @@ this.completePeerAt = loop.now();
     }
 
     private void report() {
- otherCoordinator().filter(coordinator -> reports.isDue(coordinator, rule.horizon(), ledger.snapshot(), loop.now())).ifPresent(coordinator -> listener().compareWith(coordinator.id()));
-}
+        otherCoordinator()
+                .filter(coordinator -> reports.isDue(coordinator, rule.horizon(), ledger.snapshot(), loop.now()))
+                .ifPresent(coordinator -> listener().compareWith(coordinator.id()));
+    }
 
-/** Is empty if the cluster is small, or if this node is the coordinator. */
-private Optional<MemberRecord> otherCoordinator() { return Optional.ofNullable(members.neighbourhood().coordinator()).flatMap(members::find); }
+    /** Is empty if the cluster is small, or if this node is the coordinator. */
+    private Optional<MemberRecord> otherCoordinator() {
+        return Optional.ofNullable(members.neighbourhood().coordinator()).flatMap(members::find);
+    }
 
-private Listener listener() {
+    private Listener listener() {
         return Objects.requireNonNull(listener, "not started");
     }
 
@@ -349,7 +354,15 @@ private Listener listener() {
      * @param requestedUnder the horizon of this node when it requested them; null if they arrived without a request
      */
     public boolean admits(ActorId from, @Nullable Horizon requestedUnder) {
-        return requestedUnder == null ? rule.admits(from, ledger::snapshot) : requestedUnder.equals(rule.horizon());
+        if (requestedUnder != null) {
+            return requestedUnder.equals(rule.horizon());
+        }
+        // A current node without a horizon has none to learn. Fetching instead would take long over the many hops of a
+        // large cluster.
+        return rule.admits(from, ledger::snapshot)
+                || (members.neighbourhood().isLarge()
+                        && rule.horizon().isNone()
+                        && listener().isCurrent());
     }
 
     /** Returns the problem that an operator must solve, if there is one. */
@@ -535,7 +548,9 @@ private Listener listener() {
 
     private @Nullable Map<ActorId, Long> collectable() {
         Map<ActorId, Long> point = rule.collectable(members(), ledger.snapshot(), clock.millis());
-return point == null && otherCoordinator().isPresent() ? rule.collectedByOthers(members(), clock.millis()) : point;
+        return point == null && otherCoordinator().isPresent()
+                ? rule.collectedByOthers(members(), clock.millis())
+                : point;
     }
 
     private TombstoneEpoch beginEpoch() {

@@ -1,6 +1,5 @@
 package dev.corrosion.node.tombstones;
 
-import java.util.TreeMap;
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
@@ -8,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -186,14 +186,17 @@ final class TombstoneRule {
      * Returns the part of the point that lies below the horizon, if the epoch is old enough; otherwise null. The node that has moved the
      * horizon has seen all members pass it, and no changes come from a node that has not (G3).
      */
-synchronized @Nullable Map<ActorId, Long> collectedByOthers(MemberPresence known, long nowMillis) {
- if (!known.current() || nowMillis - epoch.startedAt() < retentionMillis) { return null; }
- Map<ActorId, Long> point = new TreeMap<>(epoch.point());
- point.replaceAll((actor, version) -> Math.min(version, horizon.versions().getOrDefault(actor, 0L)));
- return point;
-}
+    synchronized @Nullable Map<ActorId, Long> collectedByOthers(MemberPresence known, long nowMillis) {
+        if (!known.current() || nowMillis - epoch.startedAt() < retentionMillis) {
+            return null;
+        }
+        Map<ActorId, Long> point = new TreeMap<>(epoch.point());
+        point.replaceAll(
+                (actor, version) -> Math.min(version, horizon.versions().getOrDefault(actor, 0L)));
+        return point;
+    }
 
-/** Records whether a peer forgets actors, which the first release does not. */
+    /** Records whether a peer forgets actors, which the first release does not. */
     synchronized void met(ActorId peer, boolean forgets) {
         if (forgets) {
             forgetting.add(peer);

@@ -95,8 +95,7 @@ public final class Verifier {
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes continue, and the failure was logged
     private void begin() {
-        List<MemberRecord> present =
-                members.neighbours();
+        List<MemberRecord> present = members.neighbours();
         if (present.isEmpty()) {
             scheduleNext();
             return;

@@ -46,14 +46,13 @@ final class Probes extends ChannelInboundHandlerAdapter {
     /** Size of an answer's header, including the connection ID of the probe. */
     private static final int ANSWER_BYTES = 1 + Integer.BYTES + 1 + Long.BYTES;
 
-    private record Probe(InetSocketAddress to, long sentAt, CompletableFuture<Contact> answer) {}
+    private record Probe(InetSocketAddress to, CompletableFuture<Contact> answer) {}
 
     private final RandomGenerator random;
-private final RoundTripTable roundTrips;
     private final Map<Long, Probe> open = new HashMap<>();
     private @Nullable ChannelHandlerContext context;
 
-    Probes(RandomGenerator random, RoundTripTable roundTrips) { this.roundTrips = roundTrips;
+    Probes(RandomGenerator random) {
         this.random = random;
     }
 
@@ -69,7 +68,7 @@ private final RoundTripTable roundTrips;
             return CompletableFuture.completedFuture(Contact.SILENT);
         }
         long id = random.nextLong();
-        Probe probe = new Probe(to, System.nanoTime(), new CompletableFuture<>());
+        Probe probe = new Probe(to, new CompletableFuture<>());
         open.put(id, probe);
         socket.executor().schedule(() -> timedOut(id), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         ChannelOperations.logFailure(
@@ -120,8 +119,7 @@ private final RoundTripTable roundTrips;
         // Connections would fail, too, if answers came from another address.
         if (probe.to().equals(packet.sender())) {
             open.remove(id);
-            roundTrips.measured(probe.to(), Duration.ofNanos(System.nanoTime() - probe.sentAt()));
-probe.answer().complete(Contact.ANSWERED);
+            probe.answer().complete(Contact.ANSWERED);
         }
         return true;
     }

@@ -59,7 +59,7 @@ public final class QuicTransport implements Transport {
     private final Counters counters = new Counters();
     private final RoundTripTable roundTrips = new RoundTripTable();
     private final SeenCertificates seen = new SeenCertificates();
-    private final Probes probes = new Probes(new SecureRandom(), roundTrips);
+    private final Probes probes = new Probes(new SecureRandom());
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicLong submittedBytes = new AtomicLong();

@@ -127,7 +127,7 @@ final class Sockets implements AutoCloseable {
     }
 
     static void receive(Channel socket, ChannelHandler codec) {
-        socket.pipeline().addLast(codec);
+        socket.pipeline().addLast(new DelayedAcks(), codec);
         socket.config().setAutoRead(true);
     }
 

@@ -39,7 +39,8 @@ final class FoundRegions {
         Node(int number, MemberRecord self, RegionOptions options, Random random) {
             this.number = number;
             this.self = self;
-            this.finder = new RegionFinder(options, to -> measured.getOrDefault(to, RoundTrips.UNKNOWN), random);
+            this.finder =
+                    new RegionFinder(self.id(), options, to -> measured.getOrDefault(to, RoundTrips.UNKNOWN), random);
         }
 
         /** Returns the index of this node in the member list of another node. */

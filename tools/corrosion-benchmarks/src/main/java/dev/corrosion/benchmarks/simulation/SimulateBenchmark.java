@@ -34,6 +34,12 @@ public record SimulateBenchmark(SimulateOptions options, Report report) {
         report.line("full-cluster p50 ms", "%.1f", quantile(latencies, 0.5, record.changes()));
         report.line("full-cluster p99 ms", "%.1f", quantile(latencies, 0.99, record.changes()));
         report.line("full-cluster max ms", "%.1f", quantile(latencies, 1, record.changes()));
+        report.line(
+                "links of a node for broadcast",
+                "%.1f, at most %d",
+                cluster.links().perNode().getAverage(),
+                cluster.links().perNode().getMax());
+        report.line("handshakes during the run", "%d", cluster.links().opened());
         report.line("hops p50", "%d", record.hops(0.5));
         report.line("hops p99", "%d", record.hops(0.99));
         report.line("payload sends over links above 150 ms", "%.2f %%", 100 * record.farShare());

@@ -61,7 +61,7 @@ final class SimulatedCluster {
         }
 
         private Broadcast machine() {
-            return new Broadcast(place.id(), broadcastOptions, this::holds, random);
+            return new Broadcast(place.id(), broadcastOptions, this::holds);
         }
 
         private boolean holds(ActorId actor, long version) {
@@ -80,6 +80,7 @@ final class SimulatedCluster {
     private final VirtualTime time = new VirtualTime();
     private final Map<Region, Region> interned = new HashMap<>();
     private final List<Node> nodes = new ArrayList<>();
+    private final SimulatedLinks links = new SimulatedLinks();
     private final DeliveryRecord record;
     private @Nullable FoundRegions found;
     private Topology present;
@@ -114,6 +115,7 @@ final class SimulatedCluster {
         for (int i = 0; i < options.nodes(); i++) {
             Node node = new Node(places.get(i), regions[i], present);
             nodes.add(node);
+            present.routesOf(node.place.id()).peers().forEach(peer -> links.keep(node.index(), index(peer.id())));
             showView(node);
         }
     }
@@ -174,6 +176,7 @@ final class SimulatedCluster {
 
     private void crash(Node node, boolean returns) {
         node.up = false;
+        links.closeAllOf(node.index());
         node.run++;
         present = present.without(node.place, this::intern);
         record.down(node.index(), time.now());
@@ -185,6 +188,7 @@ final class SimulatedCluster {
 
     private void restart(Node node) {
         node.up = true;
+        links.closeAllOf(node.index());
         node.run++;
         present = present.with(node.place, this::intern);
         node.view = present;
@@ -233,7 +237,7 @@ final class SimulatedCluster {
     }
 
     private void showView(Node node) {
-        handle(node, new BroadcastEvent.ViewChanged(node.view, node.place.region()));
+        handle(node, new BroadcastEvent.ViewChanged(node.view.routesOf(node.place.id())));
     }
 
     private void handle(Node node, BroadcastEvent event) {
@@ -273,7 +277,9 @@ final class SimulatedCluster {
                 record.carried(changes.parts().size(), map.rttMillis(from.region, to.region));
             }
             if (options.loss() == 0 || random.nextDouble() >= options.loss()) {
-                time.schedule(map.delay(from.region, to.region, random), () -> arrive(from, to, message));
+                long handshake = links.await(
+                        from.index(), to.index(), map.rttMillis(from.region, to.region) * MILLISECOND, time.now());
+                time.schedule(handshake + map.delay(from.region, to.region, random), () -> arrive(from, to, message));
             }
         }
     }
@@ -282,6 +288,10 @@ final class SimulatedCluster {
         if (to.up) {
             handle(to, new BroadcastEvent.Received(from.place.id(), from.place.address(), message));
         }
+    }
+
+    SimulatedLinks links() {
+        return links;
     }
 
     /** Returns the detected regions if none were configured. */
