@@ -22,29 +22,26 @@ import reactor.core.Disposables;
  * copies the files of its database drops SQLite's locks on them when it closes them. Another program, such as
  * {@code sqlite3}, then takes itself for the last user when it exits: it runs a checkpoint and deletes the WAL.
  *
- * <p>Therefore the locks are renewed several times a second and with each COMMIT. While one is held, no other program
+ * <p>Therefore the locks are renewed twice a second and with each COMMIT. While one is held, no other program
  * can be deleting the WAL; if the WAL still exists then, it contains the commit, or another program will move the
  * commit from it. If the WAL was deleted before, its name is restored.
  */
 final class PosixFileGuard implements FileGuard {
 
     /** Interval at which the locks are renewed while nobody writes. */
-    static final long INTERVAL_MILLIS = 250;
+    static final long INTERVAL_MILLIS = 500;
 
     /**
      * Number of consecutive checks in which another process has the node's lock, after which that process is considered
      * another node.
      */
-    private static final int MAX_FOREIGN_LOCKS = 8;
+    private static final int MAX_FOREIGN_LOCKS = 4;
 
     /**
      * Offset of the 510 bytes that SQLite locks to read a database. Another program needs all of them to lock others
      * out.
      */
     private static final long SHARED_BYTES = 0x40000002L;
-
-    /** Number of checks after which the lock on the WAL index is checked, which takes longer. */
-    private static final int CHECKS_PER_INDEX_CHECK = 2;
 
     /** Maximum time to wait for another program that is closing the database. */
     private static final long MAX_FOREIGN_CLOSE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -71,9 +68,7 @@ final class PosixFileGuard implements FileGuard {
 
     private final Disposable.Swap timer = Disposables.swap();
 
-    /** Guarded by {@link #checking}, as is {@link #foreignLocks}. */
-    private int checks;
-
+    /** Guarded by {@link #checking}. */
     private int foreignLocks;
 
     /** Number of times the name of the WAL was restored. A connection opened meanwhile may use another WAL. */
@@ -117,9 +112,7 @@ final class PosixFileGuard implements FileGuard {
 
     private void check(Listener listener) {
         try {
-            if (++checks % CHECKS_PER_INDEX_CHECK == 0) {
-                index.renew();
-            }
+            index.renew();
             boolean inPlace = !readers.renew() || restore(); // restore nothing while another program deletes it
             if (!inPlace || handledRestores != restores || main.state() != State.IN_PLACE) {
                 listener.checkRequested();
@@ -269,7 +262,7 @@ final class PosixFileGuard implements FileGuard {
                         "the file " + file + " or its WAL was deleted or replaced while the node was using it; see"
                                 + " the problems in the node's status");
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS) / 2);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS) / 4);
         }
     }
 

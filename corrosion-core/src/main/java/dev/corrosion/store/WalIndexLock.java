@@ -5,9 +5,11 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.regex.Pattern;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,15 +22,21 @@ import org.slf4j.LoggerFactory;
  */
 final class WalIndexLock implements AutoCloseable {
 
-    private static final Path LOCKS = Path.of("/proc/locks");
+    private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
+
+    /** Lists the locks of each descriptor. {@code /proc/locks} grows with the host, and reading it stops all locking. */
+    private static final Path DESCRIPTIONS = Path.of("/proc/self/fdinfo");
 
     /** Offset of the byte that SQLite locks. */
     private static final long BYTE = 128;
 
+    /** End of the line of the lock, which Linux merges with the locks of readers on the bytes before. */
+    private static final String HELD = " " + BYTE + "\n";
+
     private static final Logger log = LoggerFactory.getLogger(WalIndexLock.class);
 
     private final FileChannel channel;
-    private final Pattern held;
+    private final List<Path> descriptions;
     private final boolean known;
     private @Nullable FileLock lock;
 
@@ -39,14 +47,41 @@ final class WalIndexLock implements AutoCloseable {
      */
     WalIndexLock(Path index) throws IOException {
         this.channel = FileChannel.open(index, StandardOpenOption.READ);
-        this.held = Pattern.compile("POSIX .* READ +" + ProcessHandle.current().pid() + " [^ ]*:"
-                + Files.getAttribute(index, "unix:ino") + " " + BYTE + " " + BYTE + "\\b");
-        this.known = Files.isReadable(LOCKS) && isHeld();
+        this.descriptions = descriptionsOf(index.toRealPath());
+        this.known = isHeld();
+    }
+
+    /** Finds SQLite's descriptor and that of the channel. Linux lists a lock under the descriptor that has taken it. */
+    private static List<Path> descriptionsOf(Path index) {
+        List<Path> found = new ArrayList<>();
+        String[] numbers = DESCRIPTORS.toFile().list();
+        for (String number : numbers == null ? new String[0] : numbers) {
+            try {
+                Path description = DESCRIPTIONS.resolve(number);
+                if (Files.readSymbolicLink(DESCRIPTORS.resolve(number)).equals(index)
+                        && Files.isReadable(description)) {
+                    found.add(description);
+                }
+            } catch (IOException closed) {
+                // the descriptors of SQLite and of the channel stay open
+            }
+        }
+        return found;
     }
 
     private boolean isHeld() throws IOException {
-        return held.matcher(new String(Files.readAllBytes(LOCKS), StandardCharsets.US_ASCII))
-                .find();
+        for (Path description : descriptions) {
+            try {
+                String text = new String(Files.readAllBytes(description), StandardCharsets.US_ASCII);
+                int locks = text.indexOf("lock:");
+                if (locks >= 0 && text.indexOf(HELD, locks) >= 0) {
+                    return true;
+                }
+            } catch (NoSuchFileException closed) {
+                // a closed descriptor has no locks
+            }
+        }
+        return false;
     }
 
     /** Locks the byte again if the lock was dropped. */
