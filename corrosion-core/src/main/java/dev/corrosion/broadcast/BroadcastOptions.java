@@ -33,7 +33,7 @@ public record BroadcastOptions(
 
     public static final BroadcastOptions DEFAULT = new BroadcastOptions(
             16,
-            3,
+            2,
             Duration.ofMillis(20),
             Duration.ofMillis(10),
             Duration.ofMillis(100),

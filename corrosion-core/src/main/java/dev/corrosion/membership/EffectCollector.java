@@ -27,13 +27,18 @@ final class EffectCollector {
     private SwimTimer.@Nullable FloodRound nextRound;
 
     EffectCollector(
-            SwimConfig config, Lifeguard lifeguard, LocalMember self, MemberTable members, Neighbours neighbours) {
+            SwimConfig config,
+            Lifeguard lifeguard,
+            LocalMember self,
+            MemberTable members,
+            Neighbours neighbours,
+            LocalHealth health) {
         this.config = config;
         this.lifeguard = lifeguard;
         this.self = self;
         this.members = members;
         this.neighbours = neighbours;
-        this.flood = new RumorFlood(config.options().gossipInterval());
+        this.flood = new RumorFlood(config.options().gossipInterval(), neighbours, health);
     }
 
     /** Returns and clears the collected effects, in order. */
@@ -84,6 +89,11 @@ final class EffectCollector {
         flood.knownBy(member, rumor);
     }
 
+    /** Returns the nanoseconds for which a node may hold a rumor. */
+    long longestPause() {
+        return flood.slowPause();
+    }
+
     void roundDue(SwimTimer.FloodRound timer, long now) {
         if (timer.equals(nextRound)) {
             nextRound = null;
@@ -94,7 +104,6 @@ final class EffectCollector {
     /** Sends the waiting rumors of a large cluster. */
     void flood(long now) {
         flood.send(
-                neighbours.all(),
                 this::isCurrent,
                 room() - SwimCodec.SOFTWARE_BYTES,
                 (to, rumors) -> add(new SwimEffect.Send(

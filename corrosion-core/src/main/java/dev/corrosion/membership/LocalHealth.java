@@ -1,5 +1,7 @@
 package dev.corrosion.membership;
 
+import java.time.Duration;
+
 /**
  * Health of this node: the local health multiplier of Lifeguard, and whether the process was recently paused. A node in
  * doubt about itself probes more slowly and waits longer.
@@ -9,9 +11,15 @@ package dev.corrosion.membership;
  */
 final class LocalHealth {
 
+    private static final long MAX_LAG_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** The lag falls by this part with each probe, so it halves in about eleven probes. */
+    private static final int LAG_DECAY = 16;
+
     private final Lifeguard lifeguard;
     private final int maxMultiplier;
     private int score;
+    private long lag;
     private boolean stopped;
     private long recoveredAt;
 
@@ -23,6 +31,21 @@ final class LocalHealth {
     /** Returns the factor by which probes are slowed down, at least 1. */
     int multiplier() {
         return score + 1;
+    }
+
+    /** Records by how much the timer of a probe was late. */
+    void late(long nanos) {
+        if (lifeguard.isOn()) {
+            lag = Math.max(Math.min(nanos, MAX_LAG_NANOS), lag - lag / LAG_DECAY);
+        }
+    }
+
+    /**
+     * Returns the longest recent wait for a processor, in nanoseconds. Nodes of a fleet are often short of processor time together, and
+     * their answers are then late by about as much.
+     */
+    long lag() {
+        return lag;
     }
 
     void better() {

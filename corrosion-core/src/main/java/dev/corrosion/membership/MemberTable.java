@@ -7,6 +7,7 @@ import dev.corrosion.protocol.MemberRecord;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -16,8 +17,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Table of the other members, and the order in which they are probed. All operations except listing take constant time,
- * or logarithmic time for members that are gone.
+ * Table of the other members, and the order in which they are probed.
  */
 final class MemberTable {
 
@@ -28,6 +28,7 @@ final class MemberTable {
     private final Map<ActorId, MemberEntry> byId = new HashMap<>();
     private final Map<InetSocketAddress, ActorId> presentAt = new HashMap<>();
     private final ProbeRound present;
+    private final List<ActorId> presentIds = new ArrayList<>();
     private final MemberEntryList gone = new MemberEntryList();
     private final TreeSet<MemberEntry> goneByAge = new TreeSet<>(Comparator.comparingLong(MemberEntry::since)
             .thenComparing(known -> known.member().id()));
@@ -114,6 +115,11 @@ final class MemberTable {
         return revision;
     }
 
+    /** Returns the present members in ascending order. */
+    List<ActorId> presentIds() {
+        return Collections.unmodifiableList(presentIds);
+    }
+
     boolean hasAlive() {
         return alive > 0;
     }
@@ -192,6 +198,9 @@ final class MemberTable {
         byId.put(known.member().id(), known);
         if (known.member().isPresent()) {
             present.add(known);
+            presentIds.add(
+                    -Collections.binarySearch(presentIds, known.member().id()) - 1,
+                    known.member().id());
             revision++;
             keepDetails(known);
         } else {
@@ -204,6 +213,8 @@ final class MemberTable {
         byId.remove(known.member().id());
         if (known.member().isPresent()) {
             present.remove(known);
+            presentIds.remove(
+                    Collections.binarySearch(presentIds, known.member().id()));
             revision++;
             forgetDetails(known);
         } else {

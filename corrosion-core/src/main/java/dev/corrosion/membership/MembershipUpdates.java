@@ -23,6 +23,9 @@ final class MembershipUpdates {
      */
     static final int MAX_MEMBERS = 16_384;
 
+    /** Hops from an accuser to the suspect and on to the farthest member, each of which may wait for a processor. */
+    private static final int REFUTATION_HOPS = 8;
+
     /** Share reserved for members that this node has heard from directly, which nobody can invent. */
     static final int RESERVED = 4096;
 
@@ -30,7 +33,7 @@ final class MembershipUpdates {
     private final Lifeguard lifeguard;
     private final LocalMember self;
     private final MemberTable members;
-    private final Neighbours neighbours;
+
     private final Suspicions suspicions;
     private final Refutation refutation;
     private final LocalHealth health;
@@ -43,7 +46,6 @@ final class MembershipUpdates {
             Lifeguard lifeguard,
             LocalMember self,
             MemberTable members,
-            Neighbours neighbours,
             Suspicions suspicions,
             Refutation refutation,
             LocalHealth health,
@@ -53,7 +55,7 @@ final class MembershipUpdates {
         this.lifeguard = lifeguard;
         this.self = self;
         this.members = members;
-        this.neighbours = neighbours;
+
         this.suspicions = suspicions;
         this.refutation = refutation;
         this.health = health;
@@ -185,7 +187,9 @@ final class MembershipUpdates {
         if (health.isRecovering(now)) {
             // The refutation may have arrived while this node was paused: probe it, and wait a little longer.
             suspicions.postpone(timer.member(), health.recoveredAt());
-            suspicions.verify(timer.member());
+            if (!members.isLarge()) { // there, it would cost each paused node a handshake with each suspect
+                suspicions.verify(timer.member());
+            }
             startTimer(timer.member(), health.recoveredAt(), now);
             return;
         }
@@ -230,12 +234,10 @@ final class MembershipUpdates {
         int wanted = Math.max(0, Math.min(config.options().confirmations(), size - 2));
         long max = min * config.options().suspicionStretch();
         long known = Math.min(max, (long) (min * (1 + suspicions.credit(id, now))));
-        startTimer(id, suspicions.open(id, rumor.accuser(), now, known, max, wanted), now);
+        long lag = members.isLarge() ? REFUTATION_HOPS * health.lag() : 0;
+        startTimer(id, suspicions.open(id, rumor.accuser(), now, known + lag, max + lag, wanted), now);
         boolean own = self.id().equals(rumor.accuser());
-        if (!own
-                && (members.isLarge()
-                        ? neighbours.contains(id)
-                        : random.nextInt(size) < LOOKS_PER_CONFIRMATION * (wanted + 1))) {
+        if (!own && !members.isLarge() && random.nextInt(size) < LOOKS_PER_CONFIRMATION * (wanted + 1)) {
             suspicions.verify(id);
         }
     }

@@ -6,13 +6,14 @@ import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.Rings;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,10 +44,13 @@ final class Neighbours {
         return own.stream().map(this::member).toList();
     }
 
-    /** Returns whether a member of a large cluster is a neighbour. */
-    boolean contains(ActorId member) {
+    /** Returns whether a neighbour follows this node on a ring. In a small cluster, all count as following. */
+    boolean follows(ActorId neighbour) {
         refresh();
-        return own.contains(member);
+        int index = rings.indexOf(self);
+        return !members.isLarge()
+                || IntStream.range(0, Rings.COUNT)
+                        .anyMatch(ring -> rings.id(rings.next(index, ring, 1)).equals(neighbour));
     }
 
     /** Returns up to this many random neighbours. */
@@ -104,10 +108,9 @@ final class Neighbours {
     private void refresh() {
         if (revision != members.revision()) {
             revision = members.revision();
-            rings = new Rings(
-                    Stream.concat(Stream.of(self), members.present().stream().map(MemberRecord::id))
-                            .sorted()
-                            .toList());
+            List<ActorId> ids = new ArrayList<>(members.presentIds());
+            ids.add(-Collections.binarySearch(ids, self) - 1, self);
+            rings = new Rings(ids);
             own = of(self);
         }
     }

@@ -8,6 +8,7 @@ import dev.corrosion.protocol.SwimPacket.Nack;
 import dev.corrosion.protocol.SwimPacket.Ping;
 import dev.corrosion.protocol.SwimPacket.PingRequest;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,13 +86,15 @@ final class Prober {
         int size = members.clusterSize();
         long period = config.probePeriodNanos(size);
         health.fires(now, periodEnd, period / 2, config.suspicionNanos(size));
+        health.late(now - periodEnd);
         conclude(now);
         MemberRecord target = nextTarget();
         if (target == null) {
             startPeriod(period, now);
             return;
         }
-        long timeout = config.probeTimeoutNanos(roundTrips.nanosTo(target.address()));
+        long timeout = config.probeTimeoutNanos(roundTrips.nanosTo(target.address()))
+                + (members.isLarge() ? 2 * health.lag() : 0);
         probe = new Probe(++numbers, target);
         outbox.send(target, new Ping(probe.number, target.id()));
         outbox.timer(new SwimTimer.ProbeTimeout(probe.number), health.multiplier() * timeout);
@@ -100,7 +103,8 @@ final class Prober {
         if (members.isLarge()) {
             periodEnd = now + length;
             restEnd = now
-                    + (target.state() == Member.State.ALIVE && !suspicions.awaitsProbe()
+                    + (target.state() == Member.State.ALIVE
+                                    && unconfirmedNeighbour().isEmpty()
                             ? Math.max(length, config.watchNanos())
                             : length);
         } else {
@@ -171,7 +175,16 @@ final class Prober {
         if (suspect != null) {
             return members.get(suspect);
         }
-        return successor == null ? members.nextToProbe() : successor;
+        return successor == null
+                ? members.nextToProbe()
+                : unconfirmedNeighbour().orElse(successor);
+    }
+
+    private Optional<MemberRecord> unconfirmedNeighbour() {
+        return neighbours.all().stream()
+                .filter(member ->
+                        lifeguard.isOn() && member.state() == Member.State.SUSPECT && !suspicions.isProbed(member.id()))
+                .findFirst();
     }
 
     private void startPeriod(long length, long now) {

@@ -12,7 +12,11 @@ import java.util.random.RandomGenerator;
 /** Determines the region of this node if none is configured, and announces it. */
 final class RegionAssignment {
 
+    /** A round trip includes up to this many waits for a processor. */
+    private static final int WAITS = 4;
+
     private final LocalMember self;
+    private final LocalHealth health;
     private final MemberTable members;
     private final EffectCollector outbox;
     private final RegionFinder finder;
@@ -21,9 +25,11 @@ final class RegionAssignment {
     /** Answers to the pings of the last check. */
     private final Map<InetSocketAddress, Long> readings = new HashMap<>();
 
-    RegionAssignment(LocalMember self, MemberTable members, EffectCollector outbox, RandomGenerator random) {
+    RegionAssignment(
+            LocalMember self, MemberTable members, LocalHealth health, EffectCollector outbox, RandomGenerator random) {
 
         this.self = self;
+        this.health = health;
         this.members = members;
         this.outbox = outbox;
         this.finder = new RegionFinder(
@@ -48,7 +54,11 @@ final class RegionAssignment {
     }
 
     void measured(InetSocketAddress address, long nanos) {
-        readings.put(address, nanos);
+        if (nanos > RegionOptions.DEFAULT.radius().toNanos() && nanos < WAITS * health.lag()) {
+            finder.repeat(address);
+        } else {
+            readings.put(address, nanos);
+        }
     }
 
     void periodDue(long now) {

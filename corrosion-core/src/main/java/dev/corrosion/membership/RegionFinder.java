@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.membership.RegionSurvey.Seen;
 import dev.corrosion.protocol.MemberRecord;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -99,6 +100,11 @@ public final class RegionFinder {
             newName = "";
         }
         return new Look(next, survey.pings(), pause(next.isEmpty() ? 1 : SETTLED_PERIODS));
+    }
+
+    /** Lets the last ping to an address not count, because its round trip says nothing about the distance. */
+    void repeat(InetSocketAddress address) {
+        samples.repeat(address);
     }
 
     private String best(String region, RegionSurvey survey) {

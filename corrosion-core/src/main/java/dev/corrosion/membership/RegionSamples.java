@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.membership.RegionSurvey.Seen;
 import dev.corrosion.protocol.MemberRecord;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -93,6 +94,16 @@ final class RegionSamples {
     RegionSamples(RoundTrips roundTrips, RandomGenerator random) {
         this.roundTrips = roundTrips;
         this.random = random;
+    }
+
+    /** Lets the last ping to an address not count. */
+    void repeat(InetSocketAddress address) {
+        for (Sample sample : samples.values()) {
+            if (sample.awaited && sample.member.address().equals(address)) {
+                sample.awaited = false;
+                sample.pings--;
+            }
+        }
     }
 
     /** Reads the measurements, replaces samples that are gone, and selects the members to ping. */

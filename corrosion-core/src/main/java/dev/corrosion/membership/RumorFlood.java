@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spreads rumors in a large cluster. A rumor goes once to each neighbour that has not sent it. A lost packet needs no repetition, since
- * the receiver has seven other neighbours.
+ * Spreads rumors in a large cluster. An urgent rumor, such as a suspicion, goes once to each neighbour that has not sent it. Others, such
+ * as a join, go only to the successor on each ring. A lost packet needs no repetition, since other neighbours send the same.
  *
  * <p>The first rumor after a quiet time leaves at once, and later ones wait for the next round. That bounds the packets of a node,
  * however many members start or fail together.
@@ -28,6 +28,11 @@ final class RumorFlood {
 
     /** Gossip intervals between two rounds, unless a rumor is urgent. */
     private static final int SLOW_INTERVALS = 10;
+
+    /** A node that is short of processor time pauses longer by this multiple of its lag, so that more rumors share a packet. */
+    private static final int LAG_FACTOR = 50;
+
+    private static final int MAX_SLOW_INTERVALS = 40;
 
     /** Rumors in a round, which fill about seven packets for each neighbour. */
     private static final int MAX_IN_ROUND = 128;
@@ -42,11 +47,15 @@ final class RumorFlood {
     private record Entry(Rumor rumor, int bytes, boolean urgent, Set<ActorId> informed) {}
 
     private final long interval;
+    private final Neighbours neighbours;
+    private final LocalHealth health;
     private final Map<Key, Entry> waiting = new LinkedHashMap<>();
     private boolean urgent;
     private @Nullable Long lastRound;
 
-    RumorFlood(Duration gossipInterval) {
+    RumorFlood(Duration gossipInterval, Neighbours neighbours, LocalHealth health) {
+        this.neighbours = neighbours;
+        this.health = health;
         this.interval = gossipInterval.toNanos();
     }
 
@@ -74,7 +83,11 @@ final class RumorFlood {
 
     /** Returns the nanoseconds until the next round may begin. */
     long delay(long now) {
-        return lastRound == null ? 0 : Math.max(0, lastRound + interval * (urgent ? 1 : SLOW_INTERVALS) - now);
+        return lastRound == null ? 0 : Math.max(0, lastRound + (urgent ? interval + health.lag() : slowPause()) - now);
+    }
+
+    long slowPause() {
+        return Math.min(SLOW_INTERVALS * interval + LAG_FACTOR * health.lag(), MAX_SLOW_INTERVALS * interval);
     }
 
     /**
@@ -83,12 +96,8 @@ final class RumorFlood {
      * @param isCurrent whether a record is still the latest of its member
      * @param room bytes for rumors in a packet
      */
-    void send(
-            List<MemberRecord> neighbours,
-            Predicate<MemberRecord> isCurrent,
-            int room,
-            BiConsumer<MemberRecord, List<Rumor>> packets,
-            long now) {
+    void send(Predicate<MemberRecord> isCurrent, int room, BiConsumer<MemberRecord, List<Rumor>> packets, long now) {
+
         lastRound = now;
         waiting.values().removeIf(entry -> !isCurrent.test(entry.rumor().member()));
         List<Entry> round = waiting.values().stream()
@@ -97,11 +106,12 @@ final class RumorFlood {
                 .toList();
         round.forEach(entry -> waiting.remove(new Key(entry.rumor())));
         urgent = !waiting.isEmpty();
-        for (MemberRecord neighbour : neighbours) {
+        for (MemberRecord neighbour : neighbours.all()) {
+            boolean follows = neighbours.follows(neighbour.id());
             List<Rumor> packet = new ArrayList<>();
             int bytes = 0;
             for (Entry entry : round) {
-                if (entry.informed().contains(neighbour.id())) {
+                if (!(follows || entry.urgent()) || entry.informed().contains(neighbour.id())) {
                     continue;
                 }
                 if (bytes + entry.bytes() > room) {

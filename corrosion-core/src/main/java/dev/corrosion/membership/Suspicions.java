@@ -166,10 +166,6 @@ final class Suspicions {
         }
     }
 
-    boolean awaitsProbe() {
-        return !toVerify.isEmpty();
-    }
-
     /** Returns the next suspect to probe, or null. */
     @Nullable ActorId nextToVerify() {
         ActorId next = toVerify.poll();

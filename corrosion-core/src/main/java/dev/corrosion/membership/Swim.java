@@ -36,6 +36,7 @@ public final class Swim {
     private final SwimConfig config;
     private final RandomGenerator random;
     private final LocalMember self;
+    private final LocalHealth health;
     private final MemberTable members;
     private final Neighbours neighbours;
     private final EffectCollector outbox;
@@ -54,22 +55,21 @@ public final class Swim {
     Swim(SwimConfig config, Lifeguard lifeguard, MemberRecord record, RoundTrips roundTrips, RandomGenerator random) {
         this.config = config;
         this.random = random;
-        LocalHealth health = new LocalHealth(lifeguard, config.options().maxHealthMultiplier());
+        health = new LocalHealth(lifeguard, config.options().maxHealthMultiplier());
         Suspicions suspicions = new Suspicions();
         long firstNumber = random.nextLong() >>> Short.SIZE;
         self = new LocalMember(record);
         members = new MemberTable(random);
         neighbours = new Neighbours(record.id(), members, random);
-        outbox = new EffectCollector(config, lifeguard, self, members, neighbours);
+        outbox = new EffectCollector(config, lifeguard, self, members, neighbours, health);
         refutation = new Refutation(config, self, health, outbox);
-        news = new MembershipUpdates(
-                config, lifeguard, self, members, neighbours, suspicions, refutation, health, outbox, random);
+        news = new MembershipUpdates(config, lifeguard, self, members, suspicions, refutation, health, outbox, random);
         probing = new Prober(
                 config, lifeguard, members, neighbours, suspicions, news, health, roundTrips, outbox, firstNumber);
         relays = new IndirectPings(config, lifeguard, members, roundTrips, outbox, firstNumber);
         views = new ViewExchange(config, self, members, neighbours, news, outbox);
         seeds = new SeedDiscovery(self, members, views, outbox, random);
-        regions = new RegionAssignment(self, members, outbox, random);
+        regions = new RegionAssignment(self, members, health, outbox, random);
     }
 
     /** Handles an event and returns the effects to carry out, in order. */
@@ -137,6 +137,11 @@ public final class Swim {
     /** Returns the members with which this node exchanges probes and rumors. */
     public List<MemberRecord> neighbours() {
         return neighbours.all();
+    }
+
+    /** Returns the longest recent wait of this node for a processor, in nanoseconds. */
+    public long lag() {
+        return health.lag();
     }
 
     private void start(List<MemberRecord> remembered, long now) {

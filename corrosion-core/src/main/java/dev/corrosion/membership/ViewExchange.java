@@ -12,8 +12,8 @@ import java.util.List;
  */
 final class ViewExchange {
 
-    /** Gossip intervals without a change after which no rumor is still on its way. */
-    private static final int SETTLE_INTERVALS = 15;
+    /** Periodic comparisons that are left out in a row while members join or leave. Rumors on their way make all views differ then. */
+    private static final int MAX_SKIPPED = 3;
 
     private final SwimConfig config;
     private final LocalMember self;
@@ -22,6 +22,7 @@ final class ViewExchange {
     private final MembershipUpdates news;
     private final EffectCollector outbox;
     private boolean settling;
+    private int skipped;
     private long settledRevision;
 
     ViewExchange(
@@ -61,7 +62,9 @@ final class ViewExchange {
 
     void periodDue(long now) {
         startPeriod();
-        askNeighbour();
+        if (!settling || skipped++ == MAX_SKIPPED) {
+            askNeighbour();
+        }
         // After a partition both sides consider each other down and stop probing: only this exchange reunites them.
         MemberRecord down = members.chooseDown();
         if (down != null) {
@@ -78,9 +81,7 @@ final class ViewExchange {
     void compareWhenSettled() {
         if (!settling && members.isLarge() && settledRevision != members.revision()) {
             settling = true;
-            outbox.timer(
-                    new SwimTimer.ViewSettled(members.revision()),
-                    SETTLE_INTERVALS * config.options().gossipInterval().toNanos());
+            outbox.timer(new SwimTimer.ViewSettled(members.revision()), outbox.longestPause() * 3 / 2);
         }
     }
 
@@ -93,6 +94,7 @@ final class ViewExchange {
     }
 
     private void askNeighbour() {
+        skipped = 0;
         neighbours.choose(1, true).forEach(member -> ask(member.address()));
     }
 

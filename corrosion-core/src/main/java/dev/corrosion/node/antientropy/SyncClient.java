@@ -90,8 +90,8 @@ public final class SyncClient {
     /** Whether this node started with an empty database and has lacked most of each peer since. On the event loop. */
     private boolean joining;
 
-    /** Whether the scheduler is limited to the neighbours. On the event loop. */
-    private boolean large;
+    /** The members to which the scheduler is limited; null in a small cluster. On the event loop. */
+    private @Nullable Set<ActorId> neighbours;
 
     /** Members that are alive or suspect. On the event loop. */
     private final Set<ActorId> present = new HashSet<>();
@@ -176,9 +176,10 @@ public final class SyncClient {
 
     /** On the event loop. */
     void neighboursChanged(Neighbourhood next) {
-        if (large || next.isLarge()) {
-            large = next.isLarge();
-            handle(new SyncEvent.NeighboursChanged(large ? next.members()::contains : peer -> true));
+        Set<ActorId> limit = next.isLarge() ? next.members() : null;
+        if (!Objects.equals(limit, neighbours)) {
+            neighbours = limit;
+            handle(new SyncEvent.NeighboursChanged(limit == null ? peer -> true : limit::contains));
         }
     }
 

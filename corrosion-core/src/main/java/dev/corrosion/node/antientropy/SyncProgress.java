@@ -68,6 +68,8 @@ public final class SyncProgress {
     /** This and the following fields are confined to the event loop. */
     private @Nullable SyncClient client;
 
+    private List<MemberRecord> knownFrom = List.of();
+    private Set<ActorId> known = Set.of();
     private Memory stored;
     private boolean storing;
     private boolean marked;
@@ -127,9 +129,19 @@ public final class SyncProgress {
     /** Begins to follow a client, after membership has started. On the event loop. */
     void start(SyncClient followed) {
         client = followed;
-        Set<ActorId> known = ids(member -> true);
-        machine.dismiss(member -> !known.contains(member)); // it is revoked
+
+        machine.dismiss(member -> !known().contains(member)); // it is revoked
         slowTick();
+    }
+
+    /** Returns the IDs of all members. One list of members serves the many updates that a packet of rumors causes. */
+    @SuppressWarnings("ReferenceEquality")
+    private Set<ActorId> known() {
+        if (knownFrom != members.members()) {
+            knownFrom = members.members();
+            known = ids(member -> true);
+        }
+        return known;
     }
 
     private Set<ActorId> ids(Predicate<MemberRecord> wanted) {
@@ -208,7 +220,7 @@ public final class SyncProgress {
         machine.received(actor -> context.ledger().of(actor).applied().plus(applier.rejected(actor)));
         long now = context.loop().now();
         machine.update(facts(client.present(), client.snapshotProgress()), now);
-        view = new DatedView(machine.view(() -> ids(member -> true)), now);
+        view = new DatedView(machine.view(this::known), now);
         store();
         if (marked && machine.hasFirstCopy()) {
             clearMark();

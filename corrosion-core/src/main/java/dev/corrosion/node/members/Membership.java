@@ -273,6 +273,11 @@ public final class Membership implements MemberView {
     }
 
     @Override
+    public long lag() {
+        return swim.lag();
+    }
+
+    @Override
     public Neighbourhood neighbourhood() {
         return links.current();
     }
@@ -582,7 +587,9 @@ public final class Membership implements MemberView {
         stale = false;
         members = shown.records();
         view = shown.members();
-        links.update(self, members, swim.neighbours());
+        if (untold.stream().anyMatch(change -> NeighbourLinks.isAffectedBy(change.before(), change.after()))) {
+            links.update(self, members, swim.neighbours());
+        }
         published.tryEmitNext(view).orThrow();
         List<SwimEffect.MemberChanged> news = List.copyOf(untold);
         untold.clear();

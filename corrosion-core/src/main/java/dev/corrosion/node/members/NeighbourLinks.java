@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Computes the {@link Neighbourhood} from the members, and keeps its links open. Event loop only, except for {@link #current}. */
 final class NeighbourLinks {
@@ -30,7 +31,7 @@ final class NeighbourLinks {
     private final Consumer<InetSocketAddress> keepAlive;
     private final List<Consumer<Neighbourhood>> listeners = new ArrayList<>();
     private Topology topology = Topology.empty(BroadcastOptions.DEFAULT);
-    private List<BroadcastPeer> present = List.of();
+
     private List<InetSocketAddress> kept = List.of();
     private boolean ticking;
     private volatile Neighbourhood current;
@@ -50,15 +51,20 @@ final class NeighbourLinks {
         listeners.add(listener);
     }
 
+    /** Returns whether a change of a member may change the neighbourhood, which a suspicion or its refutation does not. */
+    static boolean isAffectedBy(@Nullable MemberRecord before, MemberRecord after) {
+        return before == null
+                || before.isPresent() != after.isPresent()
+                || !before.region().equals(after.region())
+                || !before.address().equals(after.address());
+    }
+
     /** @param ofMembership the members with which this node exchanges probes and rumors */
     void update(MemberRecord self, List<MemberRecord> members, List<MemberRecord> ofMembership) {
         List<BroadcastPeer> now = Stream.concat(members.stream().filter(MemberRecord::isPresent), Stream.of(self))
                 .map(member -> new BroadcastPeer(member.id(), member.address(), member.region()))
                 .toList();
-        if (now.equals(present)) {
-            return;
-        }
-        present = now;
+
         topology = topology.of(now);
         Routes routes = topology.routesOf(self.id());
         TreeMap<ActorId, InetSocketAddress> neighbours = new TreeMap<>();

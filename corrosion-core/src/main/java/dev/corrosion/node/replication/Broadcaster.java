@@ -94,9 +94,11 @@ public final class Broadcaster {
         this.lacking = lacking;
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
 
-        this.broadcast = new Broadcast(context.self(), options, (actor, version) -> context.ledger()
-                .of(actor)
-                .contains(version));
+        this.broadcast = new Broadcast(
+                context.self(),
+                options,
+                (actor, version) -> context.ledger().of(actor).contains(version),
+                members::lag);
         members.addNeighbourListener(neighbourhood -> handle(new BroadcastEvent.ViewChanged(neighbourhood.routes())));
     }
 

@@ -50,6 +50,9 @@ public interface MemberView {
     /** Registers a listener. Listeners are called in the order of their registration, which must end before the node starts. */
     void addListener(Listener listener);
 
+    /** Returns the longest recent wait of the event loop for a processor, in nanoseconds. On the event loop. */
+    long lag();
+
     Neighbourhood neighbourhood();
 
     /** Registers a listener that is called on the event loop when the present members change, before any {@link Listener}. */

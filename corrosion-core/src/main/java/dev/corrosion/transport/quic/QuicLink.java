@@ -112,6 +112,7 @@ final class QuicLink implements FrameSink {
     private boolean refused;
     private long peerInstance;
     private long readyAt;
+    private long receivedAtCheck;
     private int attempts;
     private int endChecks;
 
@@ -393,7 +394,10 @@ final class QuicLink implements FrameSink {
                 log.debug("{} no longer answers", remote());
                 close(ErrorCode.TIMEOUT, "no answer");
             } else {
-                measureRoundTrip();
+                if (stats.recv() != receivedAtCheck) {
+                    receivedAtCheck = stats.recv();
+                    measureRoundTrip();
+                }
                 checkLater();
             }
         });

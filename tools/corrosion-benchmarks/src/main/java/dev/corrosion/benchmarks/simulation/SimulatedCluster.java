@@ -61,7 +61,7 @@ final class SimulatedCluster {
         }
 
         private Broadcast machine() {
-            return new Broadcast(place.id(), broadcastOptions, this::holds);
+            return new Broadcast(place.id(), broadcastOptions, this::holds, () -> 0);
         }
 
         private boolean holds(ActorId actor, long version) {
