@@ -61,6 +61,9 @@ public final class SimulatedNode {
         /** Creates a thread of the machine, which runs its tasks in order, some time later. */
         Executor newThread();
 
+        /** Returns the thread of the event loop, which the transport may share. */
+        Executor loopThread();
+
         void schedule(Duration delay, Runnable task);
 
         Database openDatabase(Path file, ConnectionSetup setup);
@@ -193,7 +196,7 @@ public final class SimulatedNode {
 
         @Override
         public EventLoop newLoop(Transport transport) {
-            return new Loop(machine, machine.newThread(), incidents);
+            return new Loop(machine, machine.loopThread(), incidents);
         }
 
         @Override

@@ -41,6 +41,9 @@ final class Machine {
     /** Time that passes whenever its clock is read, so that work between two readings seems to take time. */
     Duration clockReadTime = Duration.ZERO;
 
+    /** Cores that pay for the {@link LinkCosts} of its node; null for cores of its own. */
+    @Nullable Processor processor;
+
     Duration flushTime = Duration.ofMillis(2);
     boolean diskFull;
 

@@ -5,6 +5,8 @@ import dev.corrosion.node.SimulatedNode;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.SimulatedDatabase;
+import dev.corrosion.transport.Credentials;
+import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -30,6 +32,8 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
     private Duration skew;
     private final Clock clock;
     private final WorkerThread writer = new WorkerThread();
+    private final WorkerThread loop = new WorkerThread();
+    private @Nullable LinkedTransport transport;
     private @Nullable SimulatedDatabase database;
     private @Nullable SimulatedDatabase journal;
     private @Nullable SimulatedNode node;
@@ -65,6 +69,11 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
 
     SimulatedDatabase database() {
         return Objects.requireNonNull(database);
+    }
+
+    /** Returns the transport in a world with links. */
+    LinkedTransport transport() {
+        return Objects.requireNonNull(transport);
     }
 
     Machine machine() {
@@ -113,6 +122,9 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
     void crash(double kept) {
         dead = true;
         world.network.unplug(address);
+        if (transport != null) {
+            transport.unplug();
+        }
         database().crash(kept);
         if (journal != null) {
             journal.crash(kept);
@@ -146,6 +158,11 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
     }
 
     @Override
+    public Executor loopThread() {
+        return world.linkCosts == null ? newThread() : loop;
+    }
+
+    @Override
     public void schedule(Duration delay, Runnable task) {
         world.time.in(delay, () -> {
             if (!dead) {
@@ -173,7 +190,13 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
 
     @Override
     public Transport openTransport(ActorId self) {
-        return world.network.open(self, address, machine.software, newThread());
+        LinkCosts costs = world.linkCosts;
+        if (costs == null) {
+            return world.network.open(self, address, machine.software, newThread());
+        }
+        Peer peer = new Peer(self, address, Credentials.of(self), machine.software);
+        transport = new LinkedTransport(world, peer, costs, new NetworkThread(world.time, loop));
+        return transport;
     }
 
     @Override
@@ -240,12 +263,20 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
     }
 
     /** Runs its tasks in order, and pauses with the machine. */
-    private final class WorkerThread implements Executor {
+    final class WorkerThread implements Executor {
 
-        private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+        private record Task(long cpuNanos, Runnable action) {}
+
+        private final ArrayDeque<Task> tasks = new ArrayDeque<>();
         private boolean planned;
         private boolean running;
         private long busyUntil;
+        private long owedNanos;
+
+        /** Spends this CPU time after the task that is running. */
+        void charge(long cpuNanos) {
+            owedNanos += cpuNanos;
+        }
 
         /** Lets the task that has just run take this time. */
         void busy(long nanos) {
@@ -254,17 +285,40 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
 
         @Override
         public void execute(Runnable task) {
+            execute(0, task);
+        }
+
+        /** Runs a task after the thread has spent this CPU time on it. */
+        void execute(long cpuNanos, Runnable task) {
             handOvers += running ? 0 : 1;
-            tasks.add(task);
+            tasks.add(new Task(cpuNanos, task));
             plan();
         }
 
         private void plan() {
-            if (!planned && !tasks.isEmpty()) {
-                planned = true;
+            if (planned || (tasks.isEmpty() && owedNanos == 0)) {
+                return;
+            }
+            planned = true;
+            if (tasks.isEmpty()) {
+                tasks.add(new Task(0, () -> {}));
+            }
+            long cpuNanos = owedNanos + tasks.element().cpuNanos();
+            if (cpuNanos > 0 && !dead && machine.pausedUntil <= world.time.now()) {
+                owedNanos = 0;
+                spend(cpuNanos);
+            } else {
                 long step = 1L + world.random.nextInt(MAX_STEP_NANOS);
                 long remainingPause = Math.max(0, Math.max(busyUntil, machine.pausedUntil) - world.time.now());
                 world.time.in(Duration.ofNanos(remainingPause + step), this::run);
+            }
+        }
+
+        private void spend(long cpuNanos) {
+            if (machine.processor == null) {
+                world.time.in(Duration.ofNanos(cpuNanos), this::run);
+            } else {
+                machine.processor.spend(cpuNanos, this::run);
             }
         }
 
@@ -275,7 +329,7 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
                 return;
             }
             if (machine.pausedUntil <= world.time.now()) {
-                Runnable task = tasks.remove();
+                Runnable task = tasks.remove().action();
                 running = true;
                 try {
                     task.run();

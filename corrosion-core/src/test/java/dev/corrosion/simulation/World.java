@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +49,15 @@ final class World {
 
     /** Options of the nodes that start from now on. */
     MembershipOptions membership = MembershipOptions.builder().build();
+
+    /** If false, the nodes that start from now on find their regions by round trips. */
+    boolean namesRegions = true;
+
+    /** If set before the first start, messages need a {@linkplain LinkedTransport link}. */
+    @Nullable LinkCosts linkCosts;
+
+    /** Transports that accept links, by address. */
+    final Map<InetSocketAddress, LinkedTransport> listening = new HashMap<>();
 
     private final Settings settings;
     private final Path directory;
@@ -100,7 +110,7 @@ final class World {
                 .toList();
         return machine.options()
                 .schema(machine.schema)
-                .region("region" + machine.number % settings.regions())
+                .region(namesRegions ? "region" + machine.number % settings.regions() : "")
                 .bootstrap(Objects.requireNonNullElse(machine.seeds, seeds))
                 .membership(membership)
                 .allowDestructiveSchema(machine.allowDestructive)
