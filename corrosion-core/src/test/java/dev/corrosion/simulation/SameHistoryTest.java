@@ -46,6 +46,7 @@ class SameHistoryTest {
             selectMethod(WorkTest.class, "frequentWritesShareTransactionsOfTheReceiver"),
             selectMethod(WorkTest.class, "writeReachesADurableSubscriberInFewSteps"),
             selectClass(LoneNodeTest.class),
+            selectMethod(CrowdLinksTest.class, "emptyNodesThatStartAtOnceBecomeCurrentAndKeepFewLinks"),
             selectMethod(DamagedDiskTest.class, "countsTheRowsThatItCannotRead"),
             selectMethod(RolledBackDiskTest.class, "crashAndAbsenceKeepTheIdentity"),
             selectMethod(DuplicateIdentityTest.class, "updatesAndDeletionsWithTheSameNumbersReachAllNodes"),
