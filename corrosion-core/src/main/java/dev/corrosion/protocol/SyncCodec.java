@@ -150,8 +150,9 @@ final class SyncCodec {
                 quorum.absent().forEach(field::actor);
             });
         }
-        if (!quorum.heard().isEmpty()) {
+        if (quorum.votes() > 0 || !quorum.heard().isEmpty()) {
             out.field(Feature.NEIGHBOURS, field -> {
+                field.varint(quorum.votes());
                 field.varint(quorum.heard().size());
                 quorum.heard().forEach((member, age) -> {
                     field.actor(member);
@@ -173,12 +174,13 @@ final class SyncCodec {
         }
         Map<ActorId, Long> heard = new TreeMap<>();
         ByteReader ages = in.field(Feature.NEIGHBOURS);
+        long votes = ages == null ? 0 : ages.number();
         if (ages != null) {
             for (int left = ages.count(ActorId.BYTES + 1); left > 0; left--) {
                 heard.put(ages.actor(), ages.number());
             }
         }
-        return new QuorumView(current, absent, heard);
+        return new QuorumView(current, absent, heard, votes);
     }
 
     private static void writeRequest(ByteWriter out, SyncRequest request) {

@@ -84,6 +84,16 @@ final class Quorum {
         leaving.retainAll(absent);
     }
 
+    /**
+     * Takes the votes of absent members that a peer seems to have voted out, unless that leaves fewer votes than the peer counts. A
+     * peer that has lost its neighbours gets no rumors, and so may still take those members for alive.
+     */
+    void follow(Predicate<ActorId> votedOut, long votesOfPeer) {
+        if (votes() - absent.stream().filter(votedOut).count() >= votesOfPeer) {
+            dismiss(votedOut);
+        }
+    }
+
     /** Returns whether other members are alive, and are a majority together with this node. */
     boolean hasMajority() {
         return !alive.isEmpty() && isMajority(alive.size());

@@ -188,10 +188,9 @@ public final class SyncStateMachine {
      */
     public void told(QuorumView view) {
         if (view.current()) {
-            // A member that is down here has been suspect there for long, so the peer has voted it out.
+            // A member that is down here has usually been suspect there for long, so the peer has voted it out.
             Set<ActorId> counted = Set.copyOf(view.absent());
-            quorum.dismiss(member ->
-                    !counted.contains(member) && !facts.sync().members().contains(member));
+            quorum.follow(member -> !counted.contains(member) && !facts.sync().members().contains(member), view.votes());
         }
         if (!hasBeenCurrent) {
             quorum.expect(view.absent());
@@ -377,7 +376,8 @@ public final class SyncStateMachine {
         return new QuorumView(
                 isCurrent(),
                 quorum.absent().stream().filter(known::contains).limit(MAX_TOLD).toList(),
-                facts.sync().members().size() < MembershipOptions.SMALL ? Map.of() : quorum.ages(updatedAt));
+                facts.sync().members().size() < MembershipOptions.SMALL ? Map.of() : quorum.ages(updatedAt),
+                quorum.votes() > MembershipOptions.SMALL ? quorum.votes() : 0);
     }
 
     /** Returns what must be stored. The time grows in steps of a hundredth of the retention. */

@@ -176,7 +176,9 @@ public final class SyncProgress {
                 theirs.current(),
                 theirs.absent().stream()
                         .filter(member -> !member.equals(context.self()) && !left.contains(member))
-                        .toList()));
+                        .toList(),
+                Map.of(),
+                theirs.votes()));
         machine.compared(peer, reached, lacking);
         update();
         completed.incrementAndGet();
