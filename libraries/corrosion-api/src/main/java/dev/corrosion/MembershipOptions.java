@@ -8,20 +8,21 @@ import java.time.Duration;
  * effect of each parameter. All nodes should use the same values, but different ones are harmless.
  *
  * @param smallProbeInterval interval of probes, each of one member, in clusters of at most {@link #SMALL} members
- * @param probeInterval the same in clusters of up to 100 members; beyond that it grows with log10 of the size
+ * @param probeInterval time that a probe has for its answer in larger clusters, where a member that answers is probed after four
+ *     times this
  * @param maxProbeInterval maximum probe interval
  * @param probeTimeout timeout of a direct probe if the round-trip time is unknown
  * @param probeSlack time added to three round trips if the round-trip time is known
  * @param maxProbeTimeout maximum timeout of a probe
- * @param indirectProbes number of members that probe indirectly after a timeout; one more from 10 000 members
+ * @param indirectProbes number of members that probe indirectly after a timeout
  * @param maxHealthMultiplier maximum factor by which a node with failing probes extends its own timeouts
  * @param minSuspicion minimum time for a suspect to refute the suspicion
  * @param suspicionMultiplier this time in probe intervals, multiplied by log10 of the size
  * @param suspicionStretch factor for this time while no other member confirms the suspicion
  * @param confirmations number of other members whose failed probes reduce it to the minimum
- * @param retransmitMultiplier number of times that an update is sent, multiplied by log10 of the size
+ * @param retransmitMultiplier number of times that an update is sent in a small cluster, multiplied by log10 of the size
  * @param gossipInterval interval of gossip while there are updates to send
- * @param gossipFanout number of members to which updates are sent at a time; one more from 10 000 members
+ * @param gossipFanout number of members to which updates are sent at a time in a small cluster
  * @param compareInterval interval at which the list of members is compared with one member's, and lost members are
  *     contacted; grows with log2 of the size beyond 64
  * @param retention time after which members that are gone are forgotten
@@ -47,7 +48,7 @@ public record MembershipOptions(
 
     private static final String PREFIX = "corrosion.cluster.membership.";
 
-    /** Maximum size of a small cluster, in which fewer probes detect a crash soon enough. */
+    /** Maximum size of a small cluster, in which each node has a link to each other. */
     public static final int SMALL = 16;
 
     /** Default values. */

@@ -187,15 +187,13 @@ public record CorrosionProperties(
      *     the same preset on all nodes.
      * @param smallProbeInterval Interval between probes in clusters of at most 16 members. Each probe checks one
      *     member.
-     * @param probeInterval Interval between probes in clusters of 17 to 100 members. In larger clusters it grows with
-     *     log10 of the cluster size.
+     * @param probeInterval Time that a probe has for its answer in clusters of more than 16 members. A member that answers is probed after four times this.
      * @param maxProbeInterval Maximum interval between probes in large clusters.
      * @param probeTimeout Time to wait for the answer to a probe if the round-trip time is not known.
      * @param probeSlack Time to wait for the answer to a probe in addition to three round trips, if the round-trip time
      *     is known.
      * @param maxProbeTimeout Maximum time to wait for the answer to a probe, however long the round trip is.
-     * @param indirectProbes Number of members that are asked to probe a member that has not answered. One more in
-     *     clusters of 10,000 members and above.
+     * @param indirectProbes Number of members that are asked to probe a member that has not answered.
      * @param maxHealthMultiplier Maximum factor by which a node extends its probe intervals and timeouts while its own
      *     health is in doubt.
      * @param minSuspicion Minimum time for a suspect to refute the suspicion before it is declared down.
@@ -205,11 +203,9 @@ public record CorrosionProperties(
      *     the suspicion.
      * @param confirmations Number of other members that have to confirm a suspicion, each by a failed probe of its own,
      *     before the time to refute it is no longer extended.
-     * @param retransmitMultiplier Number of times that a node sends each membership update, multiplied by log10 of the
-     *     cluster size.
+     * @param retransmitMultiplier Number of times that a node sends each membership update in clusters of at most 16 members, multiplied by log10 of the cluster size.
      * @param gossipInterval Interval between gossip messages while there are membership updates to send.
-     * @param gossipFanout Number of members that receive each gossip message. One more in clusters of 10,000 members
-     *     and above.
+     * @param gossipFanout Number of members that receive each gossip message in clusters of at most 16 members.
      * @param compareInterval Interval between comparisons of the member list with another member, each with an attempt
      *     to reach a member that is down. Grows with log2 of the cluster size above 64 members.
      * @param retention Time to remember members that are down or have left.
