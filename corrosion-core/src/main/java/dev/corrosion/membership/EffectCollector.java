@@ -94,6 +94,31 @@ final class EffectCollector {
         return flood.slowPause();
     }
 
+    /** Sends a member the refutations of its accusations. They pass each link once, so a member that missed them would get no other. */
+    void correct(SwimPacket packet) {
+        List<Rumor> refutations = new ArrayList<>();
+        int room = room();
+        for (Rumor rumor : packet.gossip()) {
+            MemberRecord held = members.get(rumor.member().id());
+            if (held != null
+                    && held.state() == Member.State.ALIVE
+                    && rumor.member().state() != Member.State.ALIVE
+                    && held.supersedes(rumor.member())
+                    && !flood.contains(new Rumor(held))
+                    && SwimCodec.size(held) <= room) {
+                room -= SwimCodec.size(held);
+                refutations.add(new Rumor(held));
+            }
+        }
+        if (!refutations.isEmpty()) {
+            sendRumors(packet.from(), refutations);
+        }
+    }
+
+    private void sendRumors(MemberRecord to, List<Rumor> rumors) {
+        add(new SwimEffect.Send(to.address(), new SwimPacket(self.record(), new SwimPacket.Gossip(), rumors)));
+    }
+
     void roundDue(SwimTimer.FloodRound timer, long now) {
         if (timer.equals(nextRound)) {
             nextRound = null;
@@ -103,12 +128,7 @@ final class EffectCollector {
 
     /** Sends the waiting rumors of a large cluster. */
     void flood(long now) {
-        flood.send(
-                this::isCurrent,
-                room() - SwimCodec.SOFTWARE_BYTES,
-                (to, rumors) -> add(new SwimEffect.Send(
-                        to.address(), new SwimPacket(self.record(), new SwimPacket.Gossip(), rumors))),
-                now);
+        flood.send(this::isCurrent, room() - SwimCodec.SOFTWARE_BYTES, this::sendRumors, now);
     }
 
     private boolean isCurrent(MemberRecord told) {

@@ -6,6 +6,7 @@ import dev.corrosion.MembershipOptions;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.PushPull;
 import dev.corrosion.protocol.Rumor;
+import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -23,8 +24,10 @@ final class MembershipUpdates {
      */
     static final int MAX_MEMBERS = 16_384;
 
-    /** Hops from an accuser to the suspect and on to the farthest member, each of which may wait for a processor. */
-    private static final int REFUTATION_HOPS = 8;
+    /** A busy machine delays long work, such as a garbage collection, many times more than a timer. */
+    private static final int LAG_FACTOR = 64;
+
+    private static final long MAX_LAG_PATIENCE = Duration.ofSeconds(30).toNanos();
 
     /** Share reserved for members that this node has heard from directly, which nobody can invent. */
     static final int RESERVED = 4096;
@@ -98,8 +101,9 @@ final class MembershipUpdates {
                 // neighbours.
                 hear(said.with(Member.State.SUSPECT), now);
             } else {
-                // What a joining node learns is no news to its neighbours.
-                hear(new Rumor(said), MAX_MEMBERS - RESERVED, !joining, now);
+                // What a joining node learns is no news to its neighbours. It passes on suspicions, to be told if they
+                // are refuted.
+                hear(new Rumor(said), MAX_MEMBERS - RESERVED, !joining || said.state() == Member.State.SUSPECT, now);
             }
         }
     }
@@ -193,6 +197,19 @@ final class MembershipUpdates {
             startTimer(timer.member(), health.recoveredAt(), now);
             return;
         }
+        long patientUntil =
+                suspicions.began(timer.member()) + min + Math.min(LAG_FACTOR * health.lag(), MAX_LAG_PATIENCE);
+        if (members.isLarge()
+                && member.incarnation() > 0
+                && health.lag() > config.options().probeSlack().toNanos() / 2
+                && now - patientUntil < 0) {
+            // The suspect may be as short of processor time as this node. Any member that has enough declares it down
+            // in the usual time.
+            long due = now + Math.min(patientUntil - now, config.watchNanos());
+            suspicions.postpone(timer.member(), due);
+            startTimer(timer.member(), due, now);
+            return;
+        }
         hear(member.with(Member.State.DOWN), now);
     }
 
@@ -234,8 +251,8 @@ final class MembershipUpdates {
         int wanted = Math.max(0, Math.min(config.options().confirmations(), size - 2));
         long max = min * config.options().suspicionStretch();
         long known = Math.min(max, (long) (min * (1 + suspicions.credit(id, now))));
-        long lag = members.isLarge() ? REFUTATION_HOPS * health.lag() : 0;
-        startTimer(id, suspicions.open(id, rumor.accuser(), now, known + lag, max + lag, wanted), now);
+
+        startTimer(id, suspicions.open(id, rumor.accuser(), now, known, max, wanted), now);
         boolean own = self.id().equals(rumor.accuser());
         if (!own && !members.isLarge() && random.nextInt(size) < LOOKS_PER_CONFIRMATION * (wanted + 1)) {
             suspicions.verify(id);

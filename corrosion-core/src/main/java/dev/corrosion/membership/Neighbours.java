@@ -80,6 +80,11 @@ final class Neighbours {
         return null;
     }
 
+    MemberRecord predecessor() {
+        refresh();
+        return member(rings.id(rings.next(rings.indexOf(self), 0, -1)));
+    }
+
     private List<MemberRecord> choose(int count, boolean aliveOnly, Predicate<ActorId> eligible) {
         List<MemberRecord> chosen = new ArrayList<>(all());
         chosen.removeIf(member -> !eligible.test(member.id()) || (aliveOnly && member.state() != Member.State.ALIVE));

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Prober {
 
+    /** One of this many probes goes to the predecessor, whose own watcher may be too slow to accuse anybody. */
+    private static final int PREDECESSOR_TURN = 16;
+
     private static final class Probe {
         private final long number;
         private final MemberRecord target;
@@ -93,23 +96,32 @@ final class Prober {
             startPeriod(period, now);
             return;
         }
-        long timeout = config.probeTimeoutNanos(roundTrips.nanosTo(target.address()))
-                + (members.isLarge() ? 2 * health.lag() : 0);
+        long timeout = health.multiplier() * config.probeTimeoutNanos(roundTrips.nanosTo(target.address()));
+        if (members.isLarge()) {
+            // The successor depends on this node, so a slow node must not watch it arbitrarily slowly.
+            timeout = Math.min(
+                    timeout + 2 * health.lag(),
+                    config.options().maxProbeTimeout().toNanos());
+        }
         probe = new Probe(++numbers, target);
         outbox.send(target, new Ping(probe.number, target.id()));
-        outbox.timer(new SwimTimer.ProbeTimeout(probe.number), health.multiplier() * timeout);
+        outbox.timer(new SwimTimer.ProbeTimeout(probe.number), timeout);
         // An indirect ping takes twice as long.
-        long length = health.multiplier() * Math.max(period, 2 * timeout);
+        long length = Math.max(health.multiplier() * period, 2 * timeout);
         if (members.isLarge()) {
             periodEnd = now + length;
-            restEnd = now
-                    + (target.state() == Member.State.ALIVE
-                                    && unconfirmedNeighbour().isEmpty()
-                            ? Math.max(length, config.watchNanos())
-                            : length);
+            restEnd = now + Math.max(length, rest());
         } else {
             startPeriod(length, now);
         }
+    }
+
+    /** Returns the time from an answered probe to the next. The probe of the predecessor lies between two of the successor. */
+    private long rest() {
+        if (unconfirmedNeighbour().isPresent()) {
+            return 0;
+        }
+        return numbers % PREDECESSOR_TURN <= 1 ? config.watchNanos() / 2 : config.watchNanos();
     }
 
     void timeoutDue(SwimTimer.ProbeTimeout timer, long now) {
@@ -177,7 +189,7 @@ final class Prober {
         }
         return successor == null
                 ? members.nextToProbe()
-                : unconfirmedNeighbour().orElse(successor);
+                : unconfirmedNeighbour().orElse(numbers % PREDECESSOR_TURN == 0 ? neighbours.predecessor() : successor);
     }
 
     private Optional<MemberRecord> unconfirmedNeighbour() {

@@ -34,6 +34,9 @@ final class RumorFlood {
 
     private static final int MAX_SLOW_INTERVALS = 40;
 
+    /** Rounds that may follow each other quickly after a quiet time, although nothing is urgent. */
+    private static final int BURST = 4;
+
     /** Rumors in a round, which fill about seven packets for each neighbour. */
     private static final int MAX_IN_ROUND = 128;
 
@@ -52,6 +55,9 @@ final class RumorFlood {
     private final Map<Key, Entry> waiting = new LinkedHashMap<>();
     private boolean urgent;
     private @Nullable Long lastRound;
+
+    /** The pauses that earlier rounds have skipped, in nanoseconds. */
+    private long debt;
 
     RumorFlood(Duration gossipInterval, Neighbours neighbours, LocalHealth health) {
         this.neighbours = neighbours;
@@ -77,13 +83,21 @@ final class RumorFlood {
         }
     }
 
+    boolean contains(Rumor rumor) {
+        return waiting.containsKey(new Key(rumor));
+    }
+
     boolean isEmpty() {
         return waiting.isEmpty();
     }
 
     /** Returns the nanoseconds until the next round may begin. */
     long delay(long now) {
-        return lastRound == null ? 0 : Math.max(0, lastRound + (urgent ? interval + health.lag() : slowPause()) - now);
+        if (lastRound == null) {
+            return 0;
+        }
+        long pause = Math.max(interval + health.lag(), urgent ? 0 : debt - (BURST - 1) * slowPause());
+        return Math.max(0, lastRound + pause - now);
     }
 
     long slowPause() {
@@ -98,6 +112,8 @@ final class RumorFlood {
      */
     void send(Predicate<MemberRecord> isCurrent, int room, BiConsumer<MemberRecord, List<Rumor>> packets, long now) {
 
+        debt = Math.min(
+                BURST * slowPause(), slowPause() + (lastRound == null ? 0 : Math.max(0, debt - (now - lastRound))));
         lastRound = now;
         waiting.values().removeIf(entry -> !isCurrent.test(entry.rumor().member()));
         List<Entry> round = waiting.values().stream()

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,6 +115,10 @@ final class Suspicions {
         if (open != null) {
             open.due = due;
         }
+    }
+
+    long began(ActorId suspect) {
+        return Objects.requireNonNull(cases.get(suspect)).began;
     }
 
     /** Returns when the timeout of a suspect ends. */

@@ -107,7 +107,7 @@ public final class Swim {
         } else if (event instanceof SwimEvent.Leave) {
             leave(now);
         }
-        views.compareWhenSettled();
+        views.compareWhenSettled(now);
         return outbox.drain(now);
     }
 
@@ -199,6 +199,9 @@ public final class Swim {
             news.hear(rumor, now);
             outbox.knownBy(packet.from().id(), rumor);
         }
+        if (members.isLarge()) {
+            outbox.correct(packet);
+        }
     }
 
     private void fired(SwimTimer timer, long now) {
@@ -214,8 +217,8 @@ public final class Swim {
             outbox.gossip();
         } else if (timer instanceof SwimTimer.FloodRound round) {
             outbox.roundDue(round, now);
-        } else if (timer instanceof SwimTimer.ViewSettled settled) {
-            views.settledDue(settled);
+        } else if (timer instanceof SwimTimer.ViewSettled) {
+            views.settledDue(now);
         } else if (timer instanceof SwimTimer.PushPullPeriod) {
             views.periodDue(now);
             seeds.seekOtherParts();

@@ -24,8 +24,8 @@ public sealed interface SwimTimer {
     /** Send the waiting rumors to the neighbours. */
     record FloodRound(long due) implements SwimTimer {}
 
-    /** Exchange views if no member has joined or left since this revision. */
-    record ViewSettled(long revision) implements SwimTimer {}
+    /** Exchange views if no member has joined or left for a while. */
+    record ViewSettled() implements SwimTimer {}
 
     /** Exchange views. */
     record PushPullPeriod() implements SwimTimer {}

@@ -23,7 +23,8 @@ final class ViewExchange {
     private final EffectCollector outbox;
     private boolean settling;
     private int skipped;
-    private long settledRevision;
+    private long revision;
+    private long settledAt;
 
     ViewExchange(
             SwimConfig config,
@@ -78,17 +79,21 @@ final class ViewExchange {
     }
 
     /** A node whose neighbours change may miss a rumor, so it compares its view once members have stopped joining and leaving. */
-    void compareWhenSettled() {
-        if (!settling && members.isLarge() && settledRevision != members.revision()) {
-            settling = true;
-            outbox.timer(new SwimTimer.ViewSettled(members.revision()), outbox.longestPause() * 3 / 2);
+    void compareWhenSettled(long now) {
+        if (members.isLarge() && revision != members.revision()) {
+            revision = members.revision();
+            settledAt = now + outbox.longestPause() * 3 / 2;
+            if (!settling) {
+                settledDue(now);
+            }
         }
     }
 
-    void settledDue(SwimTimer.ViewSettled timer) {
-        settling = false;
-        if (timer.revision() == members.revision()) {
-            settledRevision = timer.revision();
+    void settledDue(long now) {
+        settling = now - settledAt < 0;
+        if (settling) {
+            outbox.timer(new SwimTimer.ViewSettled(), settledAt - now);
+        } else {
             askNeighbour();
         }
     }

@@ -59,6 +59,7 @@ final class SwimFleet {
     private final boolean[] crashed;
     private final long[] starvedUntil;
     private final long[] disconnectedUntil;
+    private final long[] timerDelays;
     private final int[] recordBytes;
     private final Latency latency;
     private final double loss;
@@ -78,6 +79,7 @@ final class SwimFleet {
         crashed = new boolean[size];
         starvedUntil = new long[size];
         disconnectedUntil = new long[size];
+        timerDelays = new long[size];
         recordBytes = new int[size];
         this.latency = latency;
         this.loss = loss;
@@ -124,6 +126,15 @@ final class SwimFleet {
 
     void observe(Observer observer) {
         this.observer = observer;
+    }
+
+    ActorId id(int node) {
+        return nodes[node].self().id();
+    }
+
+    /** Lets the timers of a node fire late, although it answers at once. */
+    void delayTimers(int node, Duration delay) {
+        timerDelays[node] = delay.toNanos();
     }
 
     void crash(int node) {
@@ -186,7 +197,11 @@ final class SwimFleet {
     private void carryOut(int node, int requester, List<SwimEffect> effects) {
         for (SwimEffect effect : effects) {
             if (effect instanceof SwimEffect.StartTimer timer) {
-                queue.add(now + timer.delay().toNanos(), node, -1, new SwimEvent.TimerFired(timer.timer()));
+                queue.add(
+                        now + timer.delay().toNanos() + timerDelays[node],
+                        node,
+                        -1,
+                        new SwimEvent.TimerFired(timer.timer()));
             } else if (effect instanceof SwimEffect.Send send) {
                 datagram(node, send);
             } else if (effect instanceof SwimEffect.StreamPing ping) {

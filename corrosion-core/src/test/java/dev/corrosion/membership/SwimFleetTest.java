@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.corrosion.Member;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +35,7 @@ class SwimFleetTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"48, 12, 30", "100, 50, 60", "100, 90, 120"})
+    @CsvSource({"48, 12, 10", "100, 50, 40", "100, 90, 120"})
     void findsEveryDeathWhenManyNodesDieAtOnce(int size, int dead, int seconds) {
         List<Long> millis = new ArrayList<>();
         for (int seed = 1; seed <= 7; seed++) {
@@ -52,6 +55,41 @@ class SwimFleetTest {
         }
         millis.sort(null);
         report("%d of %d nodes crash at once, seeds 1-7: all are DOWN everywhere after %s ms", dead, size, millis);
+    }
+
+    @Test
+    void detectsCrashWhoseWatcherIsTooSlowToAccuse() {
+        SwimFleet fleet = new SwimFleet(30, Lifeguard.ON, 0, 1);
+        List<Integer> ring = IntStream.range(0, 30)
+                .boxed()
+                .sorted(Comparator.comparing(fleet::id))
+                .toList();
+        List<Integer> down = new ArrayList<>();
+        fleet.observe((observer, member, change, now) -> {
+            if (change.after().state() == Member.State.DOWN) {
+                down.add(member);
+            }
+        });
+        fleet.delayTimers(ring.get(0), Duration.ofMillis(200));
+        fleet.run(Duration.ofSeconds(5));
+
+        fleet.crash(ring.get(1));
+        fleet.run(Duration.ofSeconds(25));
+
+        assertThat(down).hasSize(29).containsOnly(ring.get(1));
+    }
+
+    @Test
+    void toleratesLongerPauseWhileAllNodesAreShortOfProcessorTime() {
+        SwimFleet fleet = new SwimFleet(30, Lifeguard.ON, 0, 1);
+        Set<Member.State> seen = new HashSet<>();
+        fleet.observe((observer, member, change, now) -> seen.add(change.after().state()));
+
+        IntStream.range(0, 30).forEach(node -> fleet.delayTimers(node, Duration.ofMillis(100)));
+        fleet.starve(7, Duration.ofSeconds(8).toNanos());
+        fleet.run(Duration.ofSeconds(30));
+
+        assertThat(seen).containsExactlyInAnyOrder(Member.State.SUSPECT, Member.State.ALIVE);
     }
 
     @Tag("long")

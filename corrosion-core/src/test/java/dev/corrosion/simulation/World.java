@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.MembershipOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
+import dev.corrosion.WriteRule;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -59,6 +60,8 @@ final class World {
     /** Transports that accept links, by address. */
     final Map<InetSocketAddress, LinkedTransport> listening = new HashMap<>();
 
+    List<WriteRule> writeRules = List.of();
+
     private final Settings settings;
     private final Path directory;
     private final PlantedBug plantedBug;
@@ -113,6 +116,7 @@ final class World {
                 .region(namesRegions ? "region" + machine.number % settings.regions() : "")
                 .bootstrap(Objects.requireNonNullElse(machine.seeds, seeds))
                 .membership(membership)
+                .writeRules(writeRules)
                 .allowDestructiveSchema(machine.allowDestructive)
                 .syncInterval(settings.syncInterval())
                 .tombstoneRetention(settings.retention())

@@ -69,6 +69,8 @@ public final class SyncClient {
     /** Time in which another member may deliver what the write rules have refused from one. */
     private static final Duration FORBIDDEN_WAIT = Duration.ofSeconds(2);
 
+    private static final int MAX_SEARCHED = 16_384;
+
     private final ActorId self;
     private final EventLoop loop;
     private final Transport transport;
@@ -95,6 +97,9 @@ public final class SyncClient {
 
     /** Members that are alive or suspect. On the event loop. */
     private final Set<ActorId> present = new HashSet<>();
+
+    /** Former members whose guarded versions this node has asked all members for. On the event loop. */
+    private final Set<ActorId> searched = new HashSet<>();
 
     /** Running exchanges, with the times at which they began. On the event loop. */
     private final Map<Long, Long> running = new HashMap<>();
@@ -379,6 +384,15 @@ public final class SyncClient {
         return VersionSets.missing(VersionSets.minus(versions, holdBack.versions()), ledger::of);
     }
 
+    /** Which members may deliver in place of an author that is gone is unknown, so all are asked, once. */
+    private void askWritersBeyondNeighbours(ActorId author) {
+        if (present.contains(author)) {
+            lacking(author);
+        } else if (searched.size() < MAX_SEARCHED && searched.add(author)) {
+            present.stream().sorted().forEach(this::lacking);
+        }
+    }
+
     private void fetch(SyncEffect.Fetch fetch) {
         running.put(fetch.task(), loop.now());
         Map<ActorId, RangeSet> wanted = missing(fetch.wanted());
@@ -444,6 +458,9 @@ public final class SyncClient {
 
         /** Shortens the wait for versions that the peer may not deliver, unless their author can be asked instead. */
         private void forbidden(ActorId author, RangeSet versions) {
+            if (neighbours != null && !author.equals(fetch.peer())) {
+                askWritersBeyondNeighbours(author);
+            }
             if (author.equals(fetch.peer()) || !present.contains(author)) {
                 loop.schedule(FORBIDDEN_WAIT, () -> {
                     queue.submit(new ApplyEvent.Forbidden(author, versions));
