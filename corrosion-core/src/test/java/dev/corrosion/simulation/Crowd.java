@@ -23,7 +23,6 @@ final class Crowd implements AutoCloseable {
 
     static final String SCHEMA = "CREATE TABLE note (id INTEGER PRIMARY KEY NOT NULL, text TEXT);";
 
-    private static final long SEED = Long.getLong("crowd.seed", 1);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     /** What all nodes have sent, and the handshakes that the running ones have begun. */
@@ -34,6 +33,7 @@ final class Crowd implements AutoCloseable {
     }
 
     final World world;
+    private final long seed = Long.getLong("crowd.seed", 1);
     private long messages;
     private long bytes;
     private int notes;
@@ -57,7 +57,7 @@ final class Crowd implements AutoCloseable {
                 0,
                 defaults.maxBytesPerSecond(),
                 0);
-        world = new World(SEED, settings, directory, PlantedBug.NONE, Boolean.getBoolean("simulation.trace") ? System.out::println : null);
+        world = new World(seed, settings, directory, PlantedBug.NONE, Boolean.getBoolean("simulation.trace") ? System.out::println : null);
         world.linkCosts = LinkCosts.SLOW_MACHINE;
         world.machines.forEach(machine -> machine.schema = SCHEMA);
         world.watch(new Invariant() {
@@ -156,7 +156,7 @@ final class Crowd implements AutoCloseable {
             throw new AssertionError(String.format(
                     Locale.ROOT,
                     "not all of %d nodes %s, at %.1f s of seed %d: %s. The first sees %s, and is %s",
-                    machines.size(), what, world.time.now() / 1e9, SEED, failing,
+                    machines.size(), what, world.time.now() / 1e9, seed, failing,
                     first.node().members().stream().collect(Collectors.groupingBy(Member::state, Collectors.counting())),
                     first.node().syncState()));
         }

@@ -78,7 +78,7 @@ class CrowdFaultsTest {
         int size = Tier.choose(36, 102);
         try (Crowd crowd = new Crowd(directory, size, ZONES)) {
             settle(crowd);
-            List<Machine> minority = crowd.draw(size / 2 - 1);
+            List<Machine> minority = withOneStranger(crowd, size / 2 - 1);
             List<Machine> majority = crowd.runningExcept(minority);
             crowd.divide(minority);
             crowd.insert(minority.get(0));
@@ -96,7 +96,8 @@ class CrowdFaultsTest {
 
     @Test
     void restartsAsAWholeAndThenShrinksToAQuarter() {
-        try (Crowd crowd = new Crowd(directory, SIZE, 1)) {
+        int size = Tier.choose(20, 100);
+        try (Crowd crowd = new Crowd(directory, size, 1)) {
             crowd.form();
             crowd.draw(3).forEach(crowd::insert);
             crowd.world.run(Duration.ofSeconds(5));
@@ -106,7 +107,7 @@ class CrowdFaultsTest {
             crowd.awaitNotes(Duration.ZERO);
             crowd.world.run(SETTLING);
 
-            List<Machine> leaving = crowd.draw(SIZE * 3 / 4);
+            List<Machine> leaving = crowd.draw(size * 3 / 4);
             leaving.forEach(machine -> crowd.world.time.in(Duration.ofMillis(crowd.world.random.nextInt(2000)), machine::leave));
             assertThat(crowd.world.runUntil(() -> leaving.stream().allMatch(machine -> machine.running() == null), MINUTE)).isTrue();
             crowd.print("whole " + crowd.awaitWhole(MINUTE) + " s after three quarters have left");
@@ -114,6 +115,15 @@ class CrowdFaultsTest {
             crowd.hold("stay current", crowd.running(), Crowd::isCurrent, SETTLING);
             crowd.awaitNotes(Duration.ZERO);
         }
+    }
+
+    /** Draws machines, one of which has no link to the others, and so is the last to learn what they find out. */
+    private static List<Machine> withOneStranger(Crowd crowd, int count) {
+        List<Machine> all = crowd.draw(crowd.running().size());
+        LinkedTransport stranger = all.get(0).process().transport();
+        List<Machine> drawn = all.stream().filter(machine -> !stranger.hasLinkTo(machine.address)).limit(count).toList();
+        assertThat(drawn).hasSize(count);
+        return drawn;
     }
 
     private static void settle(Crowd crowd) {

@@ -194,6 +194,10 @@ final class LinkedTransport implements Transport {
         return new TransportLinks((int) ends.stream().filter(end -> end.ready).count(), opened, failed);
     }
 
+    boolean hasLinkTo(InetSocketAddress to) {
+        return route(to).link != null;
+    }
+
     /** Returns the number of handshakes that this node has begun, whatever became of them. */
     long dialled() {
         return dialled;
