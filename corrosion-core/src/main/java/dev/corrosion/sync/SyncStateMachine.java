@@ -190,7 +190,10 @@ public final class SyncStateMachine {
         if (view.current()) {
             // A member that is down here has usually been suspect there for long, so the peer has voted it out.
             Set<ActorId> counted = Set.copyOf(view.absent());
-            quorum.follow(member -> !counted.contains(member) && !facts.sync().members().contains(member), view.votes());
+            quorum.follow(
+                    member ->
+                            !counted.contains(member) && !facts.sync().members().contains(member),
+                    view.votes());
         }
         if (!hasBeenCurrent) {
             quorum.expect(view.absent());

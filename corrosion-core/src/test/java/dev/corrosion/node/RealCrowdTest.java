@@ -9,7 +9,6 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.NodeMetric;
 import dev.corrosion.Statement;
-import dev.corrosion.SubscriptionEvent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +71,8 @@ class RealCrowdTest {
             awaitWhole();
         });
         measure("replacement", this::fill);
-        await().until(() -> running.stream().allMatch(one -> one.node().query(NOTES).size() == WRITES));
+        await().until(() ->
+                running.stream().allMatch(one -> one.node().query(NOTES).size() == WRITES));
         measure("writes", this::write);
     }
 
@@ -91,12 +91,16 @@ class RealCrowdTest {
                 .host("127.0.0.1")
                 .port(0)
                 .secret(TestCluster.SECRET)
-                .bootstrap(running.stream().limit(SEED_NODES).map(seed -> TestCluster.address(seed.node())).toList())
+                .bootstrap(running.stream()
+                        .limit(SEED_NODES)
+                        .map(seed -> TestCluster.address(seed.node()))
+                        .toList())
                 .build());
         Map<Long, Long> latencies = new ConcurrentHashMap<>();
         Disposable subscription = node.live(NOTES)
                 .subscribe(
-                        rows -> rows.forEach(row -> latencies.putIfAbsent(row.getLong("id"), System.nanoTime() - row.getLong("written_at"))),
+                        rows -> rows.forEach(row -> latencies.putIfAbsent(
+                                row.getLong("id"), System.nanoTime() - row.getLong("written_at"))),
                         failures::add);
         running.add(new Instance(node, subscription, latencies));
     }
@@ -120,8 +124,11 @@ class RealCrowdTest {
         List<Long> nanos = new ArrayList<>();
         for (int i = 0; i < WRITES; i++) {
             long id = ++written;
-            running.get(random.nextInt(SIZE)).node().write(Statement.of("INSERT INTO note VALUES (?, ?)", id, System.nanoTime()));
-            await().until(() -> !failures.isEmpty() || running.stream().allMatch(one -> one.latencies().containsKey(id)));
+            running.get(random.nextInt(SIZE))
+                    .node()
+                    .write(Statement.of("INSERT INTO note VALUES (?, ?)", id, System.nanoTime()));
+            await().until(() -> !failures.isEmpty()
+                    || running.stream().allMatch(one -> one.latencies().containsKey(id)));
             assertThat(failures).isEmpty();
             running.forEach(one -> nanos.add(one.latencies().get(id)));
         }
@@ -129,7 +136,10 @@ class RealCrowdTest {
         System.out.printf(
                 Locale.ROOT,
                 "real crowd of %d: %d events, p50 %.0f ms, p99 %.0f ms%n",
-                SIZE, nanos.size(), nanos.get(nanos.size() / 2) / 1e6, nanos.get(nanos.size() * 99 / 100) / 1e6);
+                SIZE,
+                nanos.size(),
+                nanos.get(nanos.size() / 2) / 1e6,
+                nanos.get(nanos.size() * 99 / 100) / 1e6);
     }
 
     private void measure(String name, Runnable step) {
@@ -139,8 +149,13 @@ class RealCrowdTest {
         System.out.printf(
                 Locale.ROOT,
                 "real crowd of %d: %s in %.1f s; for each node %d ms of CPU, %.1f links open, %.1f opened and %.1f failed so far%n",
-                SIZE, name, (System.nanoTime() - begin) / 1e9, cpu().minus(cpu).toMillis() / SIZE,
-                mean("corrosion.links"), mean("corrosion.links.opened"), mean("corrosion.links.failed"));
+                SIZE,
+                name,
+                (System.nanoTime() - begin) / 1e9,
+                cpu().minus(cpu).toMillis() / SIZE,
+                mean("corrosion.links"),
+                mean("corrosion.links.opened"),
+                mean("corrosion.links.failed"));
     }
 
     private static Duration cpu() {

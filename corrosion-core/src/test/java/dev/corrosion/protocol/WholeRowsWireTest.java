@@ -44,7 +44,8 @@ class WholeRowsWireTest {
                         new QuorumView(
                                 true,
                                 List.of(new ActorId(new UUID(1, 2))),
-                                Map.of(new ActorId(new UUID(3, 4)), 1500L), 40)),
+                                Map.of(new ActorId(new UUID(3, 4)), 1500L),
+                                40)),
                 new RowsIncomplete(List.of(ROW, ROW)),
                 new RowsConfirmed(List.of(true, false)))) {
             assertThat(Wire.decode(Wire.encode(message, Software.current()))).isEqualTo(message);

@@ -43,7 +43,8 @@ final class Crowd implements AutoCloseable {
     }
 
     Crowd(Path directory, int size, int regions, Duration tombstoneRetention) {
-        CorrosionOptions defaults = CorrosionOptions.builder().database(directory.resolve("unused")).build();
+        CorrosionOptions defaults =
+                CorrosionOptions.builder().database(directory.resolve("unused")).build();
         Settings settings = new Settings(
                 size,
                 regions,
@@ -57,7 +58,12 @@ final class Crowd implements AutoCloseable {
                 0,
                 defaults.maxBytesPerSecond(),
                 0);
-        world = new World(seed, settings, directory, PlantedBug.NONE, Boolean.getBoolean("simulation.trace") ? System.out::println : null);
+        world = new World(
+                seed,
+                settings,
+                directory,
+                PlantedBug.NONE,
+                Boolean.getBoolean("simulation.trace") ? System.out::println : null);
         world.linkCosts = LinkCosts.SLOW_MACHINE;
         world.machines.forEach(machine -> machine.schema = SCHEMA);
         world.watch(new Invariant() {
@@ -79,7 +85,10 @@ final class Crowd implements AutoCloseable {
     Machine add() {
         Machine machine = world.add();
         machine.schema = SCHEMA;
-        machine.seeds = running().stream().limit(2).map(seed -> "127.0.0.1:" + seed.address.getPort()).toList();
+        machine.seeds = running().stream()
+                .limit(2)
+                .map(seed -> "127.0.0.1:" + seed.address.getPort())
+                .toList();
         return machine;
     }
 
@@ -123,7 +132,8 @@ final class Crowd implements AutoCloseable {
     double awaitWhole(Duration limit) {
         List<Machine> all = running();
         Predicate<Machine> seesAll = seesExactly(all);
-        return await("are current and see each other", all, machine -> isCurrent(machine) && seesAll.test(machine), limit);
+        return await(
+                "are current and see each other", all, machine -> isCurrent(machine) && seesAll.test(machine), limit);
     }
 
     /** Returns the seconds until all of these machines meet the condition at once. */
@@ -135,7 +145,8 @@ final class Crowd implements AutoCloseable {
                 requireAll(what + " within " + limit, machines, condition);
             }
             // Checks are expensive, so a long wait is only measured to a twentieth.
-            world.run(CHECK_INTERVAL.multipliedBy(Math.max(1, (world.time.now() - begin) / 20 / CHECK_INTERVAL.toNanos())));
+            world.run(CHECK_INTERVAL.multipliedBy(
+                    Math.max(1, (world.time.now() - begin) / 20 / CHECK_INTERVAL.toNanos())));
         }
         return (world.time.now() - begin) / 1e9;
     }
@@ -156,8 +167,13 @@ final class Crowd implements AutoCloseable {
             throw new AssertionError(String.format(
                     Locale.ROOT,
                     "not all of %d nodes %s, at %.1f s of seed %d: %s. The first sees %s, and is %s",
-                    machines.size(), what, world.time.now() / 1e9, seed, failing,
-                    first.node().members().stream().collect(Collectors.groupingBy(Member::state, Collectors.counting())),
+                    machines.size(),
+                    what,
+                    world.time.now() / 1e9,
+                    seed,
+                    failing,
+                    first.node().members().stream()
+                            .collect(Collectors.groupingBy(Member::state, Collectors.counting())),
                     first.node().syncState()));
         }
     }
@@ -168,12 +184,15 @@ final class Crowd implements AutoCloseable {
         return machine -> {
             List<Member> present = present(machine);
             return present.size() == ids.size() - 1
-                    && present.stream().allMatch(member -> member.state() == Member.State.ALIVE && ids.contains(member.id()));
+                    && present.stream()
+                            .allMatch(member -> member.state() == Member.State.ALIVE && ids.contains(member.id()));
         };
     }
 
     static List<Member> present(Machine machine) {
-        return machine.process().node().members().stream().filter(Member::isPresent).toList();
+        return machine.process().node().members().stream()
+                .filter(Member::isPresent)
+                .toList();
     }
 
     static boolean isCurrent(Machine machine) {
@@ -186,11 +205,20 @@ final class Crowd implements AutoCloseable {
 
     /** @param rows what follows {@code FROM} in a query */
     static long count(Machine machine, String rows) {
-        return machine.process().node().query("SELECT count(*) AS n FROM " + rows).get(0).getLong("n");
+        return machine.process()
+                .node()
+                .query("SELECT count(*) AS n FROM " + rows)
+                .get(0)
+                .getLong("n");
     }
 
     Load load() {
-        return new Load(messages, bytes, world.running().stream().mapToLong(process -> process.transport().dialled()).sum());
+        return new Load(
+                messages,
+                bytes,
+                world.running().stream()
+                        .mapToLong(process -> process.transport().dialled())
+                        .sum());
     }
 
     Load loadDuring(Duration duration) {
@@ -203,7 +231,8 @@ final class Crowd implements AutoCloseable {
     long memberEvents(String event) {
         List<NodeMetric> counters = world.running().stream()
                 .flatMap(process -> process.node().metrics().stream())
-                .filter(metric -> metric.name().equals("corrosion.swim.events") && metric.tags().containsValue(event))
+                .filter(metric -> metric.name().equals("corrosion.swim.events")
+                        && metric.tags().containsValue(event))
                 .toList();
         assertThat(counters).hasSameSizeAs(running());
         return counters.stream().mapToLong(metric -> (long) metric.value()).sum();
@@ -217,7 +246,8 @@ final class Crowd implements AutoCloseable {
     }
 
     void print(String figure) {
-        System.out.println("crowd of " + world.settings().machines() + " in " + world.settings().regions() + " regions: " + figure);
+        System.out.println("crowd of " + world.settings().machines() + " in "
+                + world.settings().regions() + " regions: " + figure);
     }
 
     @Override

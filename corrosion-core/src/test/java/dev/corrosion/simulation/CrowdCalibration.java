@@ -64,7 +64,10 @@ class CrowdCalibration {
     }
 
     private static boolean allKnowAll(Crowd crowd) {
-        return crowd.running().stream().filter(machine -> Crowd.present(machine).size() == SIZE - 1).count() == SIZE;
+        return crowd.running().stream()
+                        .filter(machine -> Crowd.present(machine).size() == SIZE - 1)
+                        .count()
+                == SIZE;
     }
 
     private static void print(String when, Crowd crowd, Processor processor) {
@@ -84,6 +87,9 @@ class CrowdCalibration {
     }
 
     private static long sum(Crowd crowd, ToLongFunction<TransportLinks> figure) {
-        return crowd.world.running().stream().map(process -> process.transport().links()).mapToLong(figure).sum();
+        return crowd.world.running().stream()
+                .map(process -> process.transport().links())
+                .mapToLong(figure)
+                .sum();
     }
 }

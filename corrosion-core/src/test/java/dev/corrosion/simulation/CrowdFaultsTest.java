@@ -1,25 +1,15 @@
 package dev.corrosion.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
-import dev.corrosion.ActorId;
 import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.build.Tier;
-import dev.corrosion.feature.Software;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many nodes fail at once, so that some lose all of their neighbours. */
 @LongerAtNight
@@ -86,10 +76,14 @@ class CrowdFaultsTest {
             double isolated = crowd.await("are isolated", minority, machine -> !Crowd.isCurrent(machine), MINUTE);
             crowd.hold("stay isolated", minority, machine -> !Crowd.isCurrent(machine), PAUSE);
             crowd.requireAll("see their part", minority, Crowd.seesExactly(minority));
-            crowd.requireAll("see their part and are current", majority, Crowd.seesExactly(majority).and(Crowd::isCurrent));
+            crowd.requireAll(
+                    "see their part and are current",
+                    majority,
+                    Crowd.seesExactly(majority).and(Crowd::isCurrent));
 
             crowd.world.links.heal();
-            crowd.print("a minority is isolated after " + isolated + " s, and back after " + crowd.awaitWhole(Scenario.CONVERGENCE) + " s");
+            crowd.print("a minority is isolated after " + isolated + " s, and back after "
+                    + crowd.awaitWhole(Scenario.CONVERGENCE) + " s");
             crowd.awaitNotes(MINUTE);
         }
     }
@@ -103,13 +97,17 @@ class CrowdFaultsTest {
             crowd.world.run(Duration.ofSeconds(5));
             crowd.running().forEach(machine -> machine.crash(1));
             crowd.world.run(Duration.ofSeconds(5));
-            crowd.print("current " + crowd.form() + " s after a restart of all, with " + crowd.load().handshakes() + " handshakes");
+            crowd.print("current " + crowd.form() + " s after a restart of all, with "
+                    + crowd.load().handshakes() + " handshakes");
             crowd.awaitNotes(Duration.ZERO);
             crowd.world.run(SETTLING);
 
             List<Machine> leaving = crowd.draw(size * 3 / 4);
-            leaving.forEach(machine -> crowd.world.time.in(Duration.ofMillis(crowd.world.random.nextInt(2000)), machine::leave));
-            assertThat(crowd.world.runUntil(() -> leaving.stream().allMatch(machine -> machine.running() == null), MINUTE)).isTrue();
+            leaving.forEach(machine ->
+                    crowd.world.time.in(Duration.ofMillis(crowd.world.random.nextInt(2000)), machine::leave));
+            assertThat(crowd.world.runUntil(
+                            () -> leaving.stream().allMatch(machine -> machine.running() == null), MINUTE))
+                    .isTrue();
             crowd.print("whole " + crowd.awaitWhole(MINUTE) + " s after three quarters have left");
             crowd.insert(crowd.draw(1).get(0));
             crowd.hold("stay current", crowd.running(), Crowd::isCurrent, SETTLING);
@@ -121,7 +119,10 @@ class CrowdFaultsTest {
     private static List<Machine> withOneStranger(Crowd crowd, int count) {
         List<Machine> all = crowd.draw(crowd.running().size());
         LinkedTransport stranger = all.get(0).process().transport();
-        List<Machine> drawn = all.stream().filter(machine -> !stranger.hasLinkTo(machine.address)).limit(count).toList();
+        List<Machine> drawn = all.stream()
+                .filter(machine -> !stranger.hasLinkTo(machine.address))
+                .limit(count)
+                .toList();
         assertThat(drawn).hasSize(count);
         return drawn;
     }
@@ -132,7 +133,9 @@ class CrowdFaultsTest {
     }
 
     private static List<Machine> firstZone(Crowd crowd) {
-        return crowd.running().stream().filter(machine -> machine.number % ZONES == 0).toList();
+        return crowd.running().stream()
+                .filter(machine -> machine.number % ZONES == 0)
+                .toList();
     }
 
     private static void kill(Crowd crowd, List<Machine> victims) {

@@ -10,11 +10,8 @@ import dev.corrosion.feature.Software;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,14 +66,21 @@ class CrowdLinksTest {
 
     private static void idle(Crowd crowd, SoftAssertions softly) {
         Crowd.Load idle = crowd.loadDuring(IDLE);
-        crowd.print("idle for " + IDLE + ": " + idle + ", at most " + mostOpenLinks(crowd) + " open links, " + Crowd.present(crowd.running().get(0)).stream().map(Member::region).distinct().count() + " regions");
+        crowd.print("idle for " + IDLE + ": " + idle + ", at most " + mostOpenLinks(crowd) + " open links, "
+                + Crowd.present(crowd.running().get(0)).stream()
+                        .map(Member::region)
+                        .distinct()
+                        .count() + " regions");
         softly.assertThat(idle.handshakes()).as("handshakes while idle").isZero();
         softly.assertThat(mostOpenLinks(crowd)).as("open links").isBetween(2, MAX_LINKS);
     }
 
     private static void writeAfterSilence(Crowd crowd, SoftAssertions softly) {
         Crowd.Load before = crowd.load();
-        List<Long> millis = crowd.draw(5).stream().map(writer -> millisToReachAll(crowd, writer)).sorted().toList();
+        List<Long> millis = crowd.draw(5).stream()
+                .map(writer -> millisToReachAll(crowd, writer))
+                .sorted()
+                .toList();
         long handshakes = crowd.load().minus(before).handshakes();
         crowd.print("first writes reach all after " + millis + " ms, with " + handshakes + " handshakes");
         softly.assertThat(handshakes).as("handshakes for first writes").isZero();
@@ -88,7 +92,9 @@ class CrowdLinksTest {
         String note = "note WHERE id = " + crowd.insert(writer);
         for (Machine reader : crowd.running()) {
             while (Crowd.count(reader, note) == 0) {
-                assertThat(crowd.world.time.now() - begin).as("%s waits", reader).isLessThan(MINUTE.toNanos());
+                assertThat(crowd.world.time.now() - begin)
+                        .as("%s waits", reader)
+                        .isLessThan(MINUTE.toNanos());
                 crowd.world.run(Duration.ofMillis(1));
             }
         }
@@ -106,12 +112,14 @@ class CrowdLinksTest {
         crowd.awaitWhole(Duration.ofSeconds(10));
         crowd.world.write(joiner, "INSERT INTO extra VALUES (1, 'new')");
         double table = crowd.await("have the new table", others, CrowdLinksTest::hasExtraRow, MINUTE);
-        double software = crowd.await("know the new software", others, machine -> knowsSoftware(machine, joiner), MINUTE);
+        double software =
+                crowd.await("know the new software", others, machine -> knowsSoftware(machine, joiner), MINUTE);
         crowd.world.run(MINUTE);
         crowd.requireAll("have software that the new node knows", others, machine -> knowsSoftware(joiner, machine));
 
         long links = joiner.process().transport().links().opened();
-        crowd.print("a node joins with " + links + " links; all have its table after " + table + " s, and its software " + software + " s later");
+        crowd.print("a node joins with " + links + " links; all have its table after " + table + " s, and its software "
+                + software + " s later");
         softly.assertThat(links).as("links to join").isBetween(2L, (long) MAX_LINKS);
     }
 
@@ -121,10 +129,15 @@ class CrowdLinksTest {
 
     private static boolean knowsSoftware(Machine observer, Machine subject) {
         return Crowd.present(observer).stream()
-                .anyMatch(member -> member.id().equals(Crowd.id(subject)) && member.software() != null && member.software().equals(subject.software.version()));
+                .anyMatch(member -> member.id().equals(Crowd.id(subject))
+                        && member.software() != null
+                        && member.software().equals(subject.software.version()));
     }
 
     private static int mostOpenLinks(Crowd crowd) {
-        return crowd.world.running().stream().mapToInt(process -> process.transport().links().open()).max().orElseThrow();
+        return crowd.world.running().stream()
+                .mapToInt(process -> process.transport().links().open())
+                .max()
+                .orElseThrow();
     }
 }

@@ -1,25 +1,16 @@
 package dev.corrosion.simulation;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
-import dev.corrosion.ActorId;
 import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.build.Tier;
-import dev.corrosion.feature.Software;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.List;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that are all short of CPU for a minute do not make more work for each other. */
 @LongerAtNight
@@ -79,10 +70,17 @@ class CrowdOverloadTest {
         double settled = crowd.awaitWhole(MINUTE);
         crowd.world.run(MINUTE.dividedBy(2));
         crowd.awaitWhole(Duration.ZERO);
-        crowd.print(shortage + ": " + load + " instead of " + idle + "; " + (crowd.memberEvents("suspected") - suspected) / SIZE + " suspicions; whole after " + settled + " s");
-        softly.assertThat((double) load.messages()).as("messages with %s", shortage).isLessThan(idle.messages() * TOLERANCE);
+        crowd.print(shortage + ": " + load + " instead of " + idle + "; "
+                + (crowd.memberEvents("suspected") - suspected) / SIZE + " suspicions; whole after " + settled + " s");
+        softly.assertThat((double) load.messages())
+                .as("messages with %s", shortage)
+                .isLessThan(idle.messages() * TOLERANCE);
         softly.assertThat((double) load.bytes()).as("bytes with %s", shortage).isLessThan(idle.bytes() * TOLERANCE);
-        softly.assertThat(crowd.load().minus(before).handshakes()).as("handshakes with and after %s", shortage).isZero();
-        softly.assertThat(crowd.memberEvents("down")).as("members down with %s", shortage).isZero();
+        softly.assertThat(crowd.load().minus(before).handshakes())
+                .as("handshakes with and after %s", shortage)
+                .isZero();
+        softly.assertThat(crowd.memberEvents("down"))
+                .as("members down with %s", shortage)
+                .isZero();
     }
 }

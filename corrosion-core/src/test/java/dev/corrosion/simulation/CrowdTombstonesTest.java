@@ -1,25 +1,17 @@
 package dev.corrosion.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
-import dev.corrosion.ActorId;
 import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.build.Tier;
-import dev.corrosion.feature.Software;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.List;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** G1 in a cluster in which most members never talk to each other. */
 @LongerAtNight
@@ -70,7 +62,9 @@ class CrowdTombstonesTest {
         Machine replaced = Collections.min(crowd.running(), Comparator.comparing(Crowd::id));
         int replacements = 0;
         while (crowd.running().stream().anyMatch(CrowdTombstonesTest::hasTombstone)) {
-            assertThat(++replacements).as("replacements until no node has the tombstone").isLessThanOrEqualTo(MAX_REPLACEMENTS);
+            assertThat(++replacements)
+                    .as("replacements until no node has the tombstone")
+                    .isLessThanOrEqualTo(MAX_REPLACEMENTS);
             crowd.add().start();
             replaced.leave();
             crowd.world.run(REPLACEMENT_INTERVAL);
@@ -96,8 +90,10 @@ class CrowdTombstonesTest {
         crowd.insert(crowd.draw(1).get(0));
         crowd.world.run(Duration.ofSeconds(20));
         crowd.awaitWhole(Duration.ZERO);
-        assertThat(crowd.world.running()).hasSize(SIZE).allSatisfy(process ->
-                assertThat(process.node().query("SELECT id FROM note")).map(row -> row.getLong("id")).containsExactly(2L, 3L));
+        assertThat(crowd.world.running()).hasSize(SIZE).allSatisfy(process -> assertThat(
+                        process.node().query("SELECT id FROM note"))
+                .map(row -> row.getLong("id"))
+                .containsExactly(2L, 3L));
         assertThat(Agreement.among(crowd.world.running())).isEmpty();
     }
 

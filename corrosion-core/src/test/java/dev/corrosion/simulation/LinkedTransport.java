@@ -255,10 +255,12 @@ final class LinkedTransport implements Transport {
 
         private void dial() {
             world.log.note(address().getPort() + " dials " + to.getPort());
-            thread.execute(halfHandshake, () -> sendFlight(halfHandshake, RETRANSMISSION, acceptor -> {
-                other = acceptor.begin(address(), this);
-                other().answer(halfHandshake, this::authenticate);
-            }));
+            thread.execute(
+                    halfHandshake,
+                    () -> sendFlight(halfHandshake, RETRANSMISSION, acceptor -> {
+                        other = acceptor.begin(address(), this);
+                        other().answer(halfHandshake, this::authenticate);
+                    }));
         }
 
         private void authenticate() {
@@ -344,7 +346,9 @@ final class LinkedTransport implements Transport {
             }
             heardAt = world.time.now();
             other().heardAt = heardAt;
-            long sample = there.delay().plus(back.delay()).toNanos() + thread.lagNanos() + peer().thread.lagNanos();
+            long sample = there.delay().plus(back.delay()).toNanos()
+                    + thread.lagNanos()
+                    + peer().thread.lagNanos();
             Route route = route(to);
             route.roundTripNanos += (sample - route.roundTripNanos) / SMOOTHING;
             return true;
