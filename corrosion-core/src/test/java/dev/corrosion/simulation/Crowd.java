@@ -23,7 +23,6 @@ final class Crowd implements AutoCloseable {
 
     static final String SCHEMA = "CREATE TABLE note (id INTEGER PRIMARY KEY NOT NULL, text TEXT);";
 
-    private static final long SEED = Long.getLong("crowd.seed", 1);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     /** What all nodes have sent, and the handshakes that the running ones have begun. */
@@ -34,6 +33,7 @@ final class Crowd implements AutoCloseable {
     }
 
     final World world;
+    private final long seed = Long.getLong("crowd.seed", 1);
     private long messages;
     private long bytes;
     private int notes;
@@ -59,7 +59,7 @@ final class Crowd implements AutoCloseable {
                 defaults.maxBytesPerSecond(),
                 0);
         world = new World(
-                SEED,
+                seed,
                 settings,
                 directory,
                 PlantedBug.NONE,
@@ -170,7 +170,7 @@ final class Crowd implements AutoCloseable {
                     machines.size(),
                     what,
                     world.time.now() / 1e9,
-                    SEED,
+                    seed,
                     failing,
                     first.node().members().stream()
                             .collect(Collectors.groupingBy(Member::state, Collectors.counting())),
