@@ -23,6 +23,9 @@ final class Prober {
     /** One of this many probes goes to the predecessor, whose own watcher may be too slow to accuse anybody. */
     private static final int PREDECESSOR_TURN = 16;
 
+    /** On a busy machine, an answer may wait for a processor many times longer than a timer does. */
+    private static final int LAG_FACTOR = 16;
+
     private static final class Probe {
         private final long number;
         private final MemberRecord target;
@@ -100,7 +103,7 @@ final class Prober {
         if (members.isLarge()) {
             // The successor depends on this node, so a slow node must not watch it arbitrarily slowly.
             timeout = Math.min(
-                    timeout + 2 * health.lag(),
+                    timeout + LAG_FACTOR * health.lag(),
                     config.options().maxProbeTimeout().toNanos());
         }
         probe = new Probe(++numbers, target);

@@ -581,7 +581,8 @@ public final class Membership implements MemberView {
 
     /** Publishes all changes of one event at once, then notifies the listeners. */
     private void publish() {
-        if (!stale) {
+        // After leaving, the stream of members is complete, but a late packet may still tell the software of a member.
+        if (!stale || self.state() == Member.State.LEFT) {
             return;
         }
         stale = false;

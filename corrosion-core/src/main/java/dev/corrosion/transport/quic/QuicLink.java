@@ -261,7 +261,9 @@ final class QuicLink implements FrameSink {
     void onStream(QuicStreamChannel stream) {
         stream.config().setAutoRead(false);
         if (!isOpen() && state != LinkState.RETIRING) {
-            ChannelOperations.logFailure("closing a stream", stream.close());
+            // After a mere close, Netty would still read the stream, and log the reset of the peer as an unhandled
+            // error.
+            ChannelOperations.reset(stream, ErrorCode.CANCELLED);
         } else if (stream.type() == QuicStreamType.BIDIRECTIONAL) {
             exchanges.accept(stream);
         } else if (reader == null) {
