@@ -115,13 +115,14 @@ final class HealthMonitor {
         private final Queue<CompletableFuture<HealthReport>> pendingResults = new ConcurrentLinkedQueue<>();
 
         private final AtomicBoolean checkQueued = new AtomicBoolean();
+        private final AtomicBoolean watching = new AtomicBoolean();
 
         /** Start of the running check by {@link System#nanoTime}, or 0 if none is running. */
         private final AtomicLong checkStarted = new AtomicLong();
 
         private final Object checkLock = new Object();
         private final Object reportLock = new Object();
-        private boolean listenerFailing;
+        private volatile boolean listenerFailing;
         private HealthReport reported = HealthReport.UP;
 
         /** Result of the last check that returned one. */
@@ -132,8 +133,23 @@ final class HealthMonitor {
         Session() {
             long delay = interval.toNanos();
             timers.add(threads.schedulePeriodically(this::runCheck, delay, delay, TimeUnit.NANOSECONDS));
-            long precision = Math.min(delay, TIMEOUT_PRECISION.toNanos());
-            timers.add(threads.schedulePeriodically(this::reportOverdue, precision, precision, TimeUnit.NANOSECONDS));
+            watch();
+        }
+
+        /** Repeats {@link #reportOverdue} while it may have something to report, so that an idle application is not woken. */
+        private void watch() {
+            boolean needed = checkStarted.get() != 0 || !live || listenerFailing;
+            if (needed && !ended && watching.compareAndSet(false, true)) {
+                Runnable look = () -> {
+                    try {
+                        reportOverdue();
+                    } finally {
+                        watching.set(false);
+                        watch();
+                    }
+                };
+                threads.schedule(look, Math.min(interval.toNanos(), TIMEOUT_PRECISION.toNanos()), TimeUnit.NANOSECONDS);
+            }
         }
 
         private void scheduleCheck() {
@@ -156,6 +172,7 @@ final class HealthMonitor {
                     results.add(next);
                 }
                 checkStarted.set(Math.max(1, System.nanoTime()));
+                watch();
                 HealthReport report = callHealthCheck();
                 synchronized (reportLock) {
                     checkStarted.set(0);
@@ -235,6 +252,7 @@ final class HealthMonitor {
                     log.warn("Failed to write the status of this instance; retrying in the background", e);
                 }
                 listenerFailing = true;
+                watch();
             }
         }
 

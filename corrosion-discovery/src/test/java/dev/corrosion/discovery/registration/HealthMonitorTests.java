@@ -11,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import reactor.core.scheduler.Schedulers;
 
 @NullUnmarked
 class HealthMonitorTests {
@@ -41,6 +42,40 @@ class HealthMonitorTests {
         await().until(() -> reports.contains(UNHEALTHY));
         health = HealthReport.UP;
         assertThat(follower.check()).isEqualTo(HealthReport.UP);
+    }
+
+    @Test
+    void schedulesOnlyTheNextCheckWhileIdle() {
+        Thread test = Thread.currentThread();
+        List<Runnable> scheduled = new CopyOnWriteArrayList<>();
+        Schedulers.onScheduleHook("count", task -> {
+            if (test.equals(Thread.currentThread())) {
+                scheduled.add(task);
+            }
+            return task;
+        });
+        try {
+            startMonitor(() -> health, NEVER, NEVER);
+        } finally {
+            Schedulers.resetOnScheduleHook("count");
+        }
+
+        assertThat(scheduled).hasSize(1);
+    }
+
+    @Test
+    void repeatsAReportUntilTheListenerTakesIt() {
+        follower = new HealthMonitor(() -> health, NEVER, NEVER, report -> {
+            reports.add(report);
+            if (reports.size() < 3) {
+                throw new IllegalStateException("the disk is full");
+            }
+        });
+        follower.start();
+
+        follower.requestCheck();
+
+        await().until(() -> reports.size() == 3);
     }
 
     @Test
