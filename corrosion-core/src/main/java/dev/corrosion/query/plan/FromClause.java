@@ -71,12 +71,8 @@ final class FromClause {
         if (named.INDEXED_() != null) {
             throw new NotFollowed("it says which index is to be used");
         }
-        Table table = catalog.table(name).orElseThrow(() -> new NotFollowed(name + " is not a table"));
-        if (table.key().isEmpty()) {
-            throw new NotFollowed(name + " has no primary key");
-        }
         String alias = named.as_alias == null ? name : Expressions.unquote(named.as_alias.getText());
-        return new FromTable(alias, table, optional);
+        return FromTable.of(catalog, name, alias, optional);
     }
 
     private void requireFollowable(List<Join_constraintContext> constraints, List<FromTable> sources) {

@@ -12,6 +12,15 @@ import java.util.List;
  */
 public record FromTable(String alias, Table table, boolean optional) {
 
+    /** @throws NotFollowed if the name is not that of a table with a key */
+    static FromTable of(DatabaseSchema catalog, String name, String alias, boolean optional) {
+        Table table = catalog.table(name).orElseThrow(() -> new NotFollowed(name + " is not a table"));
+        if (table.key().isEmpty()) {
+            throw new NotFollowed(name + " has no primary key");
+        }
+        return new FromTable(alias, table, optional);
+    }
+
     /** Returns the key columns, separated by commas. */
     String keys() {
         return String.join(", ", table.key().stream().map(this::qualified).toList());

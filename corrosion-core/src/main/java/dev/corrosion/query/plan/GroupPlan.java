@@ -50,7 +50,7 @@ public record GroupPlan(
                 collations,
                 ordering.order(),
                 false);
-        return plan.withIndex(isSearched(connection, plan.one()));
+        return plan.withIndex(connection);
     }
 
     @Override
@@ -103,7 +103,9 @@ public record GroupPlan(
         return conditions.isEmpty() ? "" : " WHERE " + String.join(" AND ", conditions);
     }
 
-    private GroupPlan withIndex(boolean found) {
+    /** Returns this plan with SQLite's answer for {@link #indexed}. */
+    GroupPlan withIndex(Connection connection) throws SQLException {
+        boolean found = isSearched(connection, one());
         return new GroupPlan(rows, select, groupBy, columns, expressions, collations, order, found);
     }
 

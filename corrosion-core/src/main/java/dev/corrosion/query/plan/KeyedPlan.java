@@ -91,20 +91,22 @@ public record KeyedPlan(
                 independent.isEmpty() ? null : String.join(" AND ", independent),
                 separately,
                 equalities,
-                conditions(catalog, parts, equalities.keySet()),
+                conditions(catalog, parts.from(), parts.where(), parts.sources(), equalities.keySet()),
                 copied);
     }
 
     /** Returns for each of these tables the columns named in FROM and WHERE. */
-    private static Map<Integer, Set<String>> conditions(
-            DatabaseSchema catalog, SelectParts parts, Set<Integer> positions) {
-        ReferencedNames names =
-                ReferencedNames.of(parts.from() + " WHERE " + Objects.requireNonNullElse(parts.where(), "1"), catalog);
+    static Map<Integer, Set<String>> conditions(
+            DatabaseSchema catalog,
+            String from,
+            @Nullable String where,
+            List<FromTable> sources,
+            Set<Integer> positions) {
+        ReferencedNames names = ReferencedNames.of(from + " WHERE " + Objects.requireNonNullElse(where, "1"), catalog);
         Map<Integer, Set<String>> conditions = new TreeMap<>();
         for (int position : positions) {
             conditions.put(
-                    position,
-                    names.columnsOf(parts.sources().get(position).table().name(), catalog));
+                    position, names.columnsOf(sources.get(position).table().name(), catalog));
         }
         return Collections.unmodifiableMap(conditions);
     }

@@ -1,5 +1,6 @@
 package dev.corrosion.query.plan;
 
+import dev.corrosion.sql.FixedQuery;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -22,13 +23,17 @@ public sealed interface Plan permits KeyedPlan, GroupPlan, RerunPlan {
     /** Returns all statements that the plan may execute, so that SQLite can check them in advance. */
     List<String> statements();
 
-    /** Returns the best plan for a query that SQLite accepts. */
-    static Plan of(Connection connection, DatabaseSchema catalog, String sql, RerunPlan rerun) throws SQLException {
+    /**
+     * Returns the best plan for a query that SQLite accepts.
+     *
+     * @param fixed the parts of the query; null to parse its text
+     */
+    static Plan of(Connection connection, DatabaseSchema catalog, @Nullable FixedQuery fixed, RerunPlan rerun)
+            throws SQLException {
         try {
-            SelectParts parts = SelectParts.of(connection, catalog, sql);
-            Plan plan = parts.core().group_by.isEmpty()
-                    ? KeyedPlan.of(connection, catalog, parts, rerun.columns().size())
-                    : GroupPlan.of(connection, catalog, parts, rerun.columns().size());
+            Plan plan = fixed == null
+                    ? parsed(connection, catalog, rerun)
+                    : new FixedPlans(connection, catalog, fixed).plan(rerun.columns());
             for (String statement : plan.statements()) {
                 connection.prepareStatement(statement).close();
             }
@@ -38,5 +43,12 @@ public sealed interface Plan permits KeyedPlan, GroupPlan, RerunPlan {
         } catch (SQLException e) {
             return rerun.because("SQLite does not accept it in parts");
         }
+    }
+
+    private static Plan parsed(Connection connection, DatabaseSchema catalog, RerunPlan rerun) throws SQLException {
+        SelectParts parts = SelectParts.of(connection, catalog, rerun.sql());
+        return parts.core().group_by.isEmpty()
+                ? KeyedPlan.of(connection, catalog, parts, rerun.columns().size())
+                : GroupPlan.of(connection, catalog, parts, rerun.columns().size());
     }
 }

@@ -2,6 +2,7 @@ package dev.corrosion.query.plan;
 
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
+import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.Statements;
@@ -71,7 +72,7 @@ public final class QueryAnalysis {
                 sql,
                 columns,
                 readSet,
-                Plan.of(connection, schema, sql, rerun),
+                Plan.of(connection, schema, FixedQuery.withText(sql), rerun),
                 rerun,
                 determinism.readsDates(),
                 schema.version());

@@ -8,6 +8,7 @@ import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.WriteSubmitter;
+import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.sql.MemberQueries;
 import java.time.Duration;
 import java.util.Arrays;
@@ -34,10 +35,13 @@ final class CatalogFeed {
     private static final String COLUMNS = "service, service_group, node_id, node_started, host, port, secure, scheme,"
             + " zone, version, weight, tags, metadata, source, status, status_detail";
 
-    private static final String OF_NAMESPACE = select(COLUMNS)
-            + " FROM services s LEFT JOIN checks c ON c.instance_id = s.instance_id"
-            + " AND (" + CatalogTables.CRITICAL + " OR " + Columns.IS_RULE + ")"
-            + " WHERE s.namespace = ? GROUP BY s.instance_id";
+    private static final FixedQuery OF_NAMESPACE = FixedQuery.select(items(COLUMNS), "services", "s")
+            .leftJoin(
+                    "checks",
+                    "c",
+                    "c.instance_id = s.instance_id AND (" + CatalogTables.CRITICAL + " OR " + Columns.IS_RULE + ")")
+            .whereEqual("namespace")
+            .groupedBy("s.instance_id");
 
     private static final String ALL_COLUMNS = COLUMNS + ", namespace, registered_at, updated_at";
 
@@ -45,7 +49,7 @@ final class CatalogFeed {
     private static final String CHECKS = ", json_group_array(" + Columns.CHECK + " ORDER BY " + Columns.CHECK + ")"
             + " FILTER (WHERE c.check_id IS NOT NULL) AS checks";
 
-    private static final String COMPLETE = select(ALL_COLUMNS) + CHECKS
+    private static final String COMPLETE = "SELECT " + items(ALL_COLUMNS) + CHECKS
             + " FROM services s LEFT JOIN checks c ON c.instance_id = s.instance_id GROUP BY s.instance_id";
 
     static final Row NO_CHECKS = Row.of(
@@ -69,14 +73,14 @@ final class CatalogFeed {
     CatalogFeed(Corrosion corrosion, @Nullable String namespace) {
         this.corrosion = corrosion;
         this.namespace = namespace;
-        this.services = namespace == null ? Statement.of(COMPLETE) : Statement.of(OF_NAMESPACE, namespace);
+        this.services = namespace == null ? Statement.of(COMPLETE) : OF_NAMESPACE.statement(namespace);
     }
 
     /** Each group is one instance. With columns outside of an aggregate, the whole query would run after each change. */
-    private static String select(String columns) {
+    private static String items(String columns) {
         return Arrays.stream(columns.split(", "))
                         .map(column -> "max(s." + column + ") AS " + column)
-                        .collect(Collectors.joining(", ", "SELECT s.instance_id, ", ", "))
+                        .collect(Collectors.joining(", ", "s.instance_id, ", ", "))
                 + Columns.RULE;
     }
 
@@ -126,9 +130,11 @@ final class CatalogFeed {
         return hasAllNamespaces() && corrosion instanceof WriteSubmitter
                 ? JoinedRows.subscribe(
                         corrosion,
-                        Statement.of("SELECT instance_id, " + ALL_COLUMNS + " FROM services"),
-                        Statement.of("SELECT c.instance_id, " + Columns.RULE + CHECKS
-                                + " FROM checks c GROUP BY c.instance_id"),
+                        FixedQuery.select("instance_id, " + ALL_COLUMNS, "services")
+                                .statement(),
+                        FixedQuery.select("c.instance_id, " + Columns.RULE + CHECKS, "checks", "c")
+                                .groupedBy("c.instance_id")
+                                .statement(),
                         List.of(("instance_id, " + ALL_COLUMNS + ", critical, share, rule, rule_group, checks")
                                 .split(", ")))
                 : RowChanges.subscribe(corrosion, services);

@@ -3,6 +3,7 @@ package dev.corrosion.discovery.catalog;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.sql.MemberQueries;
 import java.util.HashMap;
 import java.util.List;
@@ -17,8 +18,9 @@ import reactor.core.publisher.Flux;
  */
 public final class NodeRows {
 
-    private static final Statement MACHINES =
-            Statement.of("SELECT node_id, name, host, region, zone, version, metadata, updated_at FROM machines");
+    private static final Statement MACHINES = FixedQuery.select(
+                    "node_id, name, host, region, zone, version, metadata, updated_at", "machines")
+            .statement();
 
     private static final List<String> COLUMNS = Stream.concat(
                     MemberQueries.COLUMNS.stream(),

@@ -7,6 +7,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.discovery.foreign.ForeignRegistry.CheckState;
+import dev.corrosion.sql.FixedQuery;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -158,9 +159,9 @@ final class RowPublisher {
             }
             watch = subscription;
         }
-        Statement address = Statement.of(
-                "SELECT host FROM corrosion_members WHERE id = ?",
-                corrosion.actorId().toString());
+        Statement address = FixedQuery.select("host", "corrosion_members")
+                .whereEqual("id")
+                .statement(corrosion.actorId().toString());
         subscription.update(Flux.defer(() ->
                         Flux.merge(corrosion.updates("services"), corrosion.updates("checks"), corrosion.live(address)))
                 .contextWrite(Context.of(Scheduler.class, Schedulers.immediate())) // most updates are of other nodes

@@ -16,6 +16,7 @@ import dev.corrosion.internal.AddressText;
 import dev.corrosion.internal.ClusterExit;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.NodeLifecycle;
+import dev.corrosion.sql.FixedQuery;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -296,18 +297,22 @@ final class CatalogWriter {
     }
 
     private Flux<List<Row>> nodeAddresses(String nodeId) {
-        return corrosion.live(Statement.of("SELECT host, port FROM corrosion_members WHERE id = ?", nodeId));
+        return corrosion.live(FixedQuery.select("host, port", "corrosion_members")
+                .whereEqual("id")
+                .statement(nodeId));
     }
 
     /** Leaves out what other processes have registered with this node, which may be thousands of rows. */
     private Statement ownInstancesQuery() {
-        return Statement.of("SELECT * FROM services WHERE node_id = ? AND source = ''", nodeId());
+        return FixedQuery.select("*", "services")
+                .whereEqual("node_id", "source")
+                .statement(nodeId(), "");
     }
 
     private Statement ownMachineQuery() {
-        return Statement.of(
-                "SELECT node_id, started_at, host, addresses, cluster_address FROM machines WHERE node_id = ?",
-                nodeId());
+        return FixedQuery.select("node_id, started_at, host, addresses, cluster_address", "machines")
+                .whereEqual("node_id")
+                .statement(nodeId());
     }
 
     private Statement upsertMachine(NodeStatus node) {

@@ -61,6 +61,12 @@ public final class SqlValues {
         if (value instanceof String || value instanceof Long || value instanceof byte[]) {
             return value; // the most frequent types need no lookup
         }
+        if (value instanceof Integer number) {
+            return number.longValue(); // nor do the others of discovery, since the table takes long to load
+        }
+        if (value instanceof Boolean flag) {
+            return flag ? 1L : 0L;
+        }
         Object plain = ValueClass.plain(value);
         return plain == null ? null : ValueType.of(plain.getClass()).writer().apply(plain);
     }
