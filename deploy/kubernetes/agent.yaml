@@ -1,7 +1,7 @@
 # An agent on each machine, for applications without a node of their own. Change the image, and apply seeds.yaml first.
 # If your agents have their data in /var/lib/corrosion, read "Agents on Kubernetes" in docs/operating/upgrading.md before you apply this file.
 # Create the secrets once:
-#   kubectl create secret generic corrosion --from-literal=secret="$(openssl rand -base64 32)" \
+#   kubectl create secret generic corrosion --from-literal=secret="random-key:$(openssl rand -base64 32)" \
 #     --from-literal=agent-token="$(openssl rand -base64 32)" \
 #     --from-literal=operator-token="$(openssl rand -base64 32)"
 # If your secret has no operator-token yet, read "Tokens of applications" in docs/operating/upgrading.md.

@@ -1,6 +1,6 @@
 # An application whose pods are nodes of the cluster. Change the names and the image. Apply seeds.yaml first: its Service
 # finds the pods by the label "corrosion: node". Create the secret once:
-#   kubectl create secret generic corrosion --from-literal=secret="$(openssl rand -base64 32)"
+#   kubectl create secret generic corrosion --from-literal=secret="random-key:$(openssl rand -base64 32)"
 # The probes need the dependency spring-boot-starter-actuator in the application.
 apiVersion: apps/v1
 kind: Deployment

@@ -80,7 +80,7 @@ final class Demo {
         this.directory = Files.createTempDirectory("corrosion-demo");
         byte[] random = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(random);
-        this.secret = Base64.getEncoder().encodeToString(random);
+        this.secret = "random-key:" + Base64.getEncoder().encodeToString(random);
         this.peers = freeUdpPorts(roles.size()).stream()
                 .map(port -> "127.0.0.1:" + port)
                 .toList();

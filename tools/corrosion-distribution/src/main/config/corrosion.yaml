@@ -5,7 +5,7 @@ corrosion:
   #cluster:
   #  bootstrap: node-1.example.com, node-2.example.com
   #security:
-  #  secret: ${CLUSTER_SECRET}        # openssl rand -base64 32
+  #  secret: ${CLUSTER_SECRET}        # echo random-key:$(openssl rand -base64 32)
 
   # Tables are declared in schema/*.sql. 'corrosion reload' applies changes.
 

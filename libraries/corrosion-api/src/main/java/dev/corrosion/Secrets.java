@@ -37,7 +37,18 @@ public final class Secrets {
                             + " strong super text the this to todo token user value very with your")
                     .split(" "));
 
+    private static final String RANDOM_KEY = "random-key:";
+
+    /** Only this exact form counts, so that no password passes for a key. */
+    private static final Pattern KEY_OF_32_BYTES = Pattern.compile(RANDOM_KEY + "[A-Za-z0-9+/]{43}=");
+
     private Secrets() {}
+
+    /** Returns whether a cluster secret says that it is a random key, which needs no slow derivation. */
+    @Internal
+    public static boolean isRandomKey(String secret) {
+        return KEY_OF_32_BYTES.matcher(secret).matches();
+    }
 
     /**
      * Rejects a text that is not a secret. Blanks and line ends count as part of the secret.
@@ -91,7 +102,14 @@ public final class Secrets {
                     "has quotation marks around it, which a shell or an env file may have left there and which"
                             + " count: nodes whose secret has none cannot connect to this one");
         }
-        return secret.chars().distinct().count() <= 2 || hasOnlyExampleWords(secret)
+        if (secret.startsWith(RANDOM_KEY) && !isRandomKey(secret)) {
+            return Optional.of(
+                    "begins with " + RANDOM_KEY + " but does not go on with 32 bytes in Base64, so it counts as an"
+                            + " ordinary secret, which slows the start: make a key with `echo " + RANDOM_KEY
+                            + "$(openssl rand -base64 32)`");
+        }
+        String chosen = isRandomKey(secret) ? secret.substring(RANDOM_KEY.length()) : secret;
+        return chosen.chars().distinct().count() <= 2 || hasOnlyExampleWords(secret)
                 ? Optional.of("can be guessed by anybody: replace it (" + GENERATE + ")")
                 : Optional.empty();
     }

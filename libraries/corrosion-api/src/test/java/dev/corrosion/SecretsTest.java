@@ -125,6 +125,8 @@ class SecretsTest {
                 "mySuperSecretPassword|guessed",
                 "corrosion-cluster-secret|guessed",
                 "********************|guessed",
+                "random-key:AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=|guessed",
+                "random-key:q8Jr0mV5sT2xZ7bN|ordinary secret",
             })
     void acceptsWeakSecretsWithWarning(String secret, String warning) {
         CorrosionOptions options = CorrosionOptions.builder()
@@ -139,6 +141,17 @@ class SecretsTest {
     }
 
     @Test
+    void takesOnlyTheExactFormForARandomKey() {
+        String bytes = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
+        String key = "random-key:" + bytes;
+
+        assertThat(Secrets.isRandomKey(Secrets.require(key, SETTING))).isTrue();
+        assertThat(Secrets.weakness(key)).isEmpty();
+        assertThat(List.of(bytes, key + "\n", "a" + key, key.replace("AA", "A"), key.replace("=", "")))
+                .noneMatch(Secrets::isRandomKey);
+    }
+
+    @Test
     void acceptsAnyPasswordExceptPlaceholders() {
         assertThat(Secrets.requireResolved("changeit", "password")).isEqualTo("changeit");
         assertThatThrownBy(() -> Secrets.requireResolved("${KEYSTORE_PASSWORD}", "password"))
@@ -148,7 +161,7 @@ class SecretsTest {
     @Test
     void rejectsSecretsShownInDocumentation() throws IOException {
         Pattern example = Pattern.compile("(?s)```.*?```");
-        Pattern assignment = Pattern.compile("(?i)(?:secret|token|password)[:=]\\s*(\\$\\([^)]*\\)|[^\\s,]+)");
+        Pattern assignment = Pattern.compile("(?i)(?:secret|token|password)[:=]\\s*(\\S*\\$\\([^)]*\\)|[^\\s,]+)");
         List<String> shown = new ArrayList<>();
         try (Stream<Path> docs = Files.walk(Project.ROOT.resolve("docs"))) {
             for (Path page : Stream.concat(

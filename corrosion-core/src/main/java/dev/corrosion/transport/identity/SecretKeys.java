@@ -1,6 +1,7 @@
 package dev.corrosion.transport.identity;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Secrets;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>PBKDF2 with HMAC-SHA-512 (RFC 8018) returns 384 bits, which are reduced to a P-256 scalar by the method of FIPS
  * 186-5 A.2.1 (extra random bits). The derivation is slow because nodes send their certificate to every client, and
  * with a certificate secrets can be tried offline. The salt is fixed, since all nodes must derive the same key and have
- * only the secret in common.
+ * only the secret in common. Nobody can guess a {@linkplain Secrets#isRandomKey random key}, so one iteration is enough for it.
  */
 final class SecretKeys {
 
@@ -30,6 +31,8 @@ final class SecretKeys {
 
     private static final int DERIVED_BITS = 384;
     private static final String SALT = "corrosion/1 cluster authority";
+
+    private static final String RANDOM_KEY_SALT = "corrosion/1 cluster authority of a random key";
 
     /** The development secret is public, so a slow derivation would only delay the start. */
     private static final String DEVELOPMENT_SALT = "corrosion/1 development authority";
@@ -46,6 +49,10 @@ final class SecretKeys {
 
     /** @param file keeps the key for the next start; null to derive it each time */
     static KeyPair fromSecret(String secret, @Nullable DerivedKeyFile file) {
+        return recent(secret, Secrets.isRandomKey(secret) ? null : file);
+    }
+
+    private static KeyPair recent(String secret, @Nullable DerivedKeyFile file) {
         synchronized (RECENT) {
             KeyPair known = RECENT.remove(secret);
             KeyPair keys = known == null ? readOrDerive(secret, file) : known;
@@ -62,6 +69,9 @@ final class SecretKeys {
     }
 
     private static KeyPair readOrDerive(String secret, @Nullable DerivedKeyFile file) {
+        if (Secrets.isRandomKey(secret)) {
+            return derive(secret, RANDOM_KEY_SALT, 1);
+        }
         if (file == null) {
             return derive(secret, SALT, ITERATIONS);
         }

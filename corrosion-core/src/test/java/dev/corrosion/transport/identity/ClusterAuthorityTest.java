@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.ActorId;
 import java.math.BigInteger;
+import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.UUID;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ClusterAuthorityTest {
 
@@ -44,6 +47,21 @@ class ClusterAuthorityTest {
         byte[] key = AUTHORITY.certificate().getPublicKey().getEncoded();
         assertThat(HexFormat.of().formatHex(key))
                 .endsWith("abbc986ab2841098e5c06c9f201a06ec36af76841e3534d252cdc57da9475c50fa");
+    }
+
+    @Test
+    void neitherStretchesNorStoresARandomKey(@TempDir Path directory) {
+        DerivedKeyFile file = new DerivedKeyFile(directory.resolve("corrosion.db.key"));
+        for (int start = 0; start < 2; start++) {
+            ECPrivateKey key = (ECPrivateKey)
+                    SecretKeys.fromSecret("random-key:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=", file)
+                            .getPrivate();
+
+            // Calculated independently with Python's hashlib, with one iteration.
+            assertThat(key.getS().toString(16))
+                    .isEqualTo("e24411cc9879bbd1f43b800b7cda83eaca9f4369ff51840878c0e2f36cc6bb3f");
+        }
+        assertThat(directory).isEmptyDirectory();
     }
 
     @Test
