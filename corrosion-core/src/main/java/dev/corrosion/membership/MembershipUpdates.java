@@ -264,6 +264,11 @@ final class MembershipUpdates {
         ActorId id = rumor.member().id();
         if (lifeguard.isOn() && accuser != null && suspicions.confirm(id, accuser)) {
             outbox.tell(rumor);
+            if (members.isLarge() && suspicions.due(id) - now < 0) {
+                // A timer that is due in the past looks like a pause of this node, which would then ignore the probes
+                // of its successor.
+                suspicions.postpone(id, now);
+            }
             startTimer(id, suspicions.due(id), now);
         }
     }

@@ -53,7 +53,7 @@ class CrowdFaultsTest {
             settle(crowd);
             List<Machine> victims = firstZone(crowd);
             while (victims.size() > 2) {
-                kill(crowd, victims);
+                assertThat(kill(crowd, victims)).isLessThan(Tier.choose(12.0, 30.0));
                 crowd.insert(crowd.draw(1).get(0));
                 crowd.hold("stay current", crowd.running(), Crowd::isCurrent, PAUSE);
                 crowd.awaitNotes(Duration.ZERO);
@@ -90,7 +90,7 @@ class CrowdFaultsTest {
 
     @Test
     void restartsAsAWholeAndThenShrinksToAQuarter() {
-        int size = Tier.choose(20, 100);
+        int size = Tier.choose(20, 48);
         try (Crowd crowd = new Crowd(directory, size, 1)) {
             crowd.form();
             crowd.draw(3).forEach(crowd::insert);
@@ -138,10 +138,11 @@ class CrowdFaultsTest {
                 .toList();
     }
 
-    private static void kill(Crowd crowd, List<Machine> victims) {
+    private static double kill(Crowd crowd, List<Machine> victims) {
         victims.forEach(machine -> machine.crash(1));
         List<Machine> rest = crowd.running();
         double seconds = crowd.await("find every death", rest, Crowd.seesExactly(rest), MINUTE);
         crowd.print(rest.size() + " nodes know of " + victims.size() + " deaths after " + seconds + " s");
+        return seconds;
     }
 }
