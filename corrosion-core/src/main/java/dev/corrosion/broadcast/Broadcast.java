@@ -43,6 +43,9 @@ public final class Broadcast {
     /** Hops by which the tree may be behind an announcement. */
     private static final int LAGGING_HOPS = 8;
 
+    /** A busy node can delay announcements longer than requests, since each neighbour has other announcers. */
+    private static final int ANNOUNCEMENT_SLACK = 8;
+
     private static final long MAX_SLACK_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** Heads that wait to be forwarded; further ones are left to anti-entropy. */
@@ -170,15 +173,20 @@ public final class Broadcast {
                 continue;
             }
             VersionId id = new VersionId(part.actor(), part.version());
-            if (isKnown(id)) {
+            boolean known = isKnown(id);
+            if (known) {
                 duplicates++;
-                continue;
+                if (!wasJustFetched(id)) {
+                    continue;
+                }
             }
             OutgoingVersion item = new OutgoingVersion(id, part);
             // Without trees, peers request a version from its origin.
             recent.add(routes.isDirect() ? new OutgoingVersion(id) : item);
             missing.arrived(id);
-            fresh.add(part);
+            if (!known) {
+                fresh.add(part);
+            }
             spread(item, from, now);
         }
         if (!fresh.isEmpty()) {
@@ -207,6 +215,14 @@ public final class Broadcast {
         return recent.contains(id) || holdings.holds(id.actor(), id.version());
     }
 
+    /**
+     * Returns whether anti-entropy has brought a known version before the tree did. The rest of the tree still waits for that version. Only
+     * the last version of an actor counts, since earlier ones may merely have left the recent versions.
+     */
+    private boolean wasJustFetched(VersionId id) {
+        return !routes.isDirect() && !recent.contains(id) && !holdings.holds(id.actor(), id.version() + 1);
+    }
+
     /** Forwards a version and announces it. */
     private void spread(OutgoingVersion item, ActorId from, long now) {
         ActorId origin = item.id().actor();
@@ -222,7 +238,7 @@ public final class Broadcast {
     private void tell(VersionId id, List<BroadcastPeer> targets, long now) {
         for (BroadcastPeer peer : routes.announced()) {
             if (!targets.contains(peer)) {
-                digests.add(peer.address(), id, now + slack());
+                digests.add(peer.address(), id, now + Math.min(ANNOUNCEMENT_SLACK * slack(), 2 * MAX_SLACK_NANOS));
             }
         }
     }
@@ -244,6 +260,7 @@ public final class Broadcast {
             missing.announced(
                     id,
                     received.address(),
+                    !near,
                     patience + slack() / 2,
                     (near ? RETRY_NANOS : FAR_RETRY_NANOS) + slack(),
                     now);

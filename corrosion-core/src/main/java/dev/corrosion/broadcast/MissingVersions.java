@@ -28,7 +28,7 @@ final class MissingVersions {
     /** No time. */
     static final long NEVER = Long.MAX_VALUE;
 
-    private record Announcer(InetSocketAddress address, long retryNanos) {}
+    private record Announcer(InetSocketAddress address, boolean far, long retryNanos) {}
 
     private static final class Entry {
         private final List<Announcer> announcers = new ArrayList<>(1);
@@ -42,10 +42,11 @@ final class MissingVersions {
     /**
      * Records that a peer has the version.
      *
+     * @param far whether the peer is in another region
      * @param patience time to wait before it is requested
      * @param retry time to wait for the answer
      */
-    void announced(VersionId id, InetSocketAddress by, long patience, long retry, long now) {
+    void announced(VersionId id, InetSocketAddress by, boolean far, long patience, long retry, long now) {
         Entry entry = entries.get(id);
         if (entry == null) {
             if (entries.size() == MAX_VERSIONS) {
@@ -54,9 +55,14 @@ final class MissingVersions {
             entry = new Entry();
             entries.put(id, entry);
         }
+        if (entry.attempts < MAX_ATTEMPTS && entry.announcers.stream().allMatch(Announcer::far) && !far) {
+            // A peer in this region answers before a peer in another region, even if that one has been asked.
+            entry.announcers.clear();
+            entry.attempts = 0;
+        }
         if (entry.announcers.size() < MAX_ANNOUNCERS
-                && entry.announcers.stream().noneMatch(known -> known.address().equals(by))) {
-            entry.announcers.add(new Announcer(by, retry));
+                && entry.announcers.stream().noneMatch(known -> known.address().equals(by) || (far && !known.far()))) {
+            entry.announcers.add(new Announcer(by, far, retry));
         }
         if (entry.attempts == 0) {
             entry.due = Math.min(entry.due, now + patience);

@@ -13,6 +13,9 @@ final class LocalHealth {
 
     private static final long MAX_LAG_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** Timers are this late on an idle machine, too. */
+    private static final long TIMER_RESOLUTION_NANOS = Duration.ofMillis(2).toNanos();
+
     /** The lag falls by this part with each probe, so it halves in about eleven probes. */
     private static final int LAG_DECAY = 16;
 
@@ -36,7 +39,7 @@ final class LocalHealth {
     /** Records by how much the timer of a probe was late. */
     void late(long nanos) {
         if (lifeguard.isOn()) {
-            lag = Math.max(Math.min(nanos, MAX_LAG_NANOS), lag - lag / LAG_DECAY);
+            lag = Math.max(Math.min(nanos > TIMER_RESOLUTION_NANOS ? nanos : 0, MAX_LAG_NANOS), lag - lag / LAG_DECAY);
         }
     }
 

@@ -252,7 +252,8 @@ final class MembershipUpdates {
         long max = min * config.options().suspicionStretch();
         long known = Math.min(max, (long) (min * (1 + suspicions.credit(id, now))));
 
-        startTimer(id, suspicions.open(id, rumor.accuser(), now, known, max, wanted), now);
+        long passed = rumor.accuser() == null ? 0 : config.accusationDelayNanos(size);
+        startTimer(id, suspicions.open(id, rumor.accuser(), now, known - passed, max, wanted), now);
         boolean own = self.id().equals(rumor.accuser());
         if (!own && !members.isLarge() && random.nextInt(size) < LOOKS_PER_CONFIRMATION * (wanted + 1)) {
             suspicions.verify(id);
@@ -278,11 +279,12 @@ final class MembershipUpdates {
     }
 
     private void become(@Nullable MemberRecord before, MemberRecord after, long since, long now) {
-        if (before != null && before.state() == Member.State.SUSPECT) {
-            suspicions.close(after.id());
-        }
+
         if (before != null && isRefutation(before, after)) {
             suspicions.refuted(after.id(), now);
+        }
+        if (before != null && before.state() == Member.State.SUSPECT) {
+            suspicions.close(after.id());
         }
         members.put(after, since);
         outbox.add(new SwimEffect.MemberChanged(before, after));

@@ -26,6 +26,12 @@ final class Prober {
     /** On a busy machine, an answer may wait for a processor many times longer than a timer does. */
     private static final int LAG_FACTOR = 16;
 
+    /** False alarms that a healthy cluster may have without a change of the probes. */
+    private static final int USUAL_FALSE_ALARMS = 3;
+
+    /** Most periods by which false alarms delay an accusation. */
+    private static final int MAX_EXTRA_PERIODS = 32;
+
     private static final class Probe {
         private final long number;
         private final MemberRecord target;
@@ -112,11 +118,25 @@ final class Prober {
         // An indirect ping takes twice as long.
         long length = Math.max(health.multiplier() * period, 2 * timeout);
         if (members.isLarge()) {
-            periodEnd = now + length;
+            periodEnd = now + length + patience(target, now);
             restEnd = now + Math.max(length, rest());
         } else {
             startPeriod(length, now);
         }
+    }
+
+    /**
+     * Returns how much longer this node waits for an answer. Every member processes each accusation and its refutation. On busy
+     * machines that work delays further answers, so false alarms would sustain themselves unless each one made all members more patient.
+     */
+    private long patience(MemberRecord target, long now) {
+        if (!lifeguard.isOn()) {
+            return 0;
+        }
+        int size = members.clusterSize();
+        double periods = Math.min(Math.max(0, suspicions.falseAlarms(now) - USUAL_FALSE_ALARMS), MAX_EXTRA_PERIODS);
+        return (long) (periods * config.probePeriodNanos(size))
+                + (target.state() == Member.State.ALIVE ? config.accusationDelayNanos(size) : 0);
     }
 
     /** Returns the time from an answered probe to the next. The probe of the predecessor lies between two of the successor. */
@@ -124,13 +144,14 @@ final class Prober {
         if (unconfirmedNeighbour().isPresent()) {
             return 0;
         }
-        return numbers % PREDECESSOR_TURN <= 1 ? config.watchNanos() / 2 : config.watchNanos();
+        long rest = config.watchNanos() + Math.min(2 * LAG_FACTOR * health.lag(), 2 * config.watchNanos());
+        return numbers % PREDECESSOR_TURN <= 1 ? rest / 2 : rest;
     }
 
     void timeoutDue(SwimTimer.ProbeTimeout timer, long now) {
         Probe late = probe;
         if (restEnd != null && timer.probe() == numbers) {
-            startPeriod((late == null ? restEnd : periodEnd) - now, now);
+            startPeriod(periodEnd - now, now);
             restEnd = null;
         }
         if (late == null || late.number != timer.probe()) {
@@ -149,10 +170,15 @@ final class Prober {
         }
     }
 
-    void answered(Ack ack) {
+    void answered(Ack ack, long now) {
         if (probe != null && probe.isAbout(ack.probe(), ack.subject())) {
             probe = null;
             health.better();
+            if (restEnd != null) {
+                outbox.add(new SwimEffect.CancelTimer(new SwimTimer.ProbeTimeout(numbers)));
+                startPeriod(restEnd - now, now);
+                restEnd = null;
+            }
         }
     }
 

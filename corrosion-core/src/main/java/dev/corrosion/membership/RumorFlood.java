@@ -32,6 +32,7 @@ final class RumorFlood {
     /** A node that is short of processor time pauses longer by this multiple of its lag, so that more rumors share a packet. */
     private static final int LAG_FACTOR = 50;
 
+    private static final int URGENT_LAG_FACTOR = 4;
     private static final int MAX_SLOW_INTERVALS = 40;
 
     /** Rounds that may follow each other quickly after a quiet time, although nothing is urgent. */
@@ -96,7 +97,8 @@ final class RumorFlood {
         if (lastRound == null) {
             return 0;
         }
-        long pause = Math.max(interval + health.lag(), urgent ? 0 : debt - (BURST - 1) * slowPause());
+        long shortest = Math.min(interval + URGENT_LAG_FACTOR * health.lag(), SLOW_INTERVALS * interval);
+        long pause = Math.max(shortest, urgent ? 0 : debt - (BURST - 1) * slowPause());
         return Math.max(0, lastRound + pause - now);
     }
 

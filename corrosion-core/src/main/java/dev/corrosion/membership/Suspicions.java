@@ -1,6 +1,7 @@
 package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -25,6 +26,8 @@ final class Suspicions {
 
     /** In nanoseconds. */
     static final long HALF_LIFE = 600_000_000_000L;
+
+    private static final long FALSE_ALARM_HALF_LIFE = Duration.ofMinutes(1).toNanos();
 
     /** Smaller weights count as zero. */
     private static final double LEAST_CREDIT = 0.01;
@@ -72,6 +75,8 @@ final class Suspicions {
     private final Map<ActorId, Case> cases = new HashMap<>();
     private final Map<ActorId, Credit> credits = new HashMap<>();
     private final Deque<ActorId> toVerify = new ArrayDeque<>();
+    private double falseAlarms;
+    private long falseAlarmsAt;
 
     /**
      * Opens a suspicion.
@@ -136,9 +141,25 @@ final class Suspicions {
         return open != null && open.due == timer.due();
     }
 
-    /** Records a refutation. */
+    /** Records a refutation, before the suspicion is closed. */
     void refuted(ActorId id, long now) {
-        credits.put(id, new Credit(credit(id, now) + 1, now));
+        double refutations = credit(id, now) + 1;
+        credits.put(id, new Credit(refutations, now));
+        Case open = cases.get(id);
+        if (open != null && !open.accusers.isEmpty()) {
+            falseAlarms = falseAlarms(now) + 1 / refutations;
+            falseAlarmsAt = now;
+        }
+    }
+
+    /**
+     * Returns the weighted number of recent accusations in the whole cluster that were refuted. Repeated accusations of one member
+     * weigh less and less, since they say nothing about the other members.
+     */
+    double falseAlarms(long now) {
+        return falseAlarms == 0
+                ? 0
+                : falseAlarms * Math.pow(0.5, (double) (now - falseAlarmsAt) / FALSE_ALARM_HALF_LIFE);
     }
 
     /** Returns the weighted number of recent refutations. */

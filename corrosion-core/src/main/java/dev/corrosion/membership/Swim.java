@@ -173,7 +173,7 @@ public final class Swim {
                 outbox.send(from, new Ack(ping.probe(), self.id()));
             }
         } else if (packet.body() instanceof Ack ack) {
-            probing.answered(ack);
+            probing.answered(ack, now);
             relays.answered(ack);
         } else if (packet.body() instanceof PingRequest request) {
             relays.asked(from, request);

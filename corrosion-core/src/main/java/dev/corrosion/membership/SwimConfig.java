@@ -18,6 +18,8 @@ public record SwimConfig(MembershipOptions options, int maxPacketBytes) {
     /** Periods between two probes of a successor that answers. */
     private static final int WATCH_PERIODS = 4;
 
+    private static final int PROMPT_ACCUSATION_MEMBERS = 100;
+
     /** Size of a packet with the largest sender record and the largest gossip entry. */
     private static final int MIN_PACKET_BYTES =
             SwimCodec.MAX_PACKET_OVERHEAD + 2 * (MemberRecord.MAX_NAME_BYTES + Member.MAX_REGION_BYTES + 80);
@@ -56,6 +58,14 @@ public record SwimConfig(MembershipOptions options, int maxPacketBytes) {
     long suspicionNanos(int members) {
         double time = options.suspicionMultiplier() * Math.max(1, log10(members)) * probePeriodNanos(members);
         return Math.max((long) time, options.minSuspicion().toNanos());
+    }
+
+    /**
+     * Returns the part of {@link #suspicionNanos} that passes before the accusation. An accusation is work for every member, so a larger
+     * cluster needs more evidence for it. The time until a crashed member is down stays the same.
+     */
+    long accusationDelayNanos(int members) {
+        return suspicionNanos(members) - suspicionNanos(Math.min(members, PROMPT_ACCUSATION_MEMBERS));
     }
 
     /** Returns how often one gossip entry is sent: {@code multiplier * ceil(log10(n + 1))}. */

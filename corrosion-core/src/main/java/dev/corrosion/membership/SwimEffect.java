@@ -35,6 +35,9 @@ public sealed interface SwimEffect {
     /** Start a timer. */
     record StartTimer(SwimTimer timer, Duration delay) implements SwimEffect {}
 
+    /** A timer has no effect any more, so the node need not wake up for it. */
+    record CancelTimer(SwimTimer timer) implements SwimEffect {}
+
     /** Resolve the seed nodes; the result is returned as {@link SwimEvent.SeedsResolved}. */
     record ResolveSeeds() implements SwimEffect {}
 

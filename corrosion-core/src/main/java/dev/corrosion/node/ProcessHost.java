@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Synchronous;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Threads;
+import dev.corrosion.internal.Ticks;
 import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.Host;
@@ -33,6 +34,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
 import reactor.core.scheduler.Scheduler;
 
 /** Clock, threads, files and sockets of this process. */
@@ -105,10 +107,10 @@ public final class ProcessHost implements Host {
     @Override
     public Runnable every(String name, Duration interval, Runnable task) {
         Pool pool = pool(name, 1, 1);
-        Scheduler scheduler = pool.asScheduler();
-        scheduler.schedulePeriodically(task, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+        Disposable ticks = Ticks.every(pool, interval, task);
         return () -> {
-            scheduler.dispose();
+            ticks.dispose();
+            pool.shutdownNow();
             Threads.awaitOrInterrupt(pool, 5);
         };
     }

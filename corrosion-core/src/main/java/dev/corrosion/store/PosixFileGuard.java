@@ -1,6 +1,7 @@
 package dev.corrosion.store;
 
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.Ticks;
 import dev.corrosion.store.MainFile.State;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -9,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -106,8 +108,7 @@ final class PosixFileGuard implements FileGuard {
                 }
             }
         };
-        timer.update(Pool.scheduler("corrosion-files", 1)
-                .schedulePeriodically(check, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
+        timer.update(Ticks.every(new Pool("corrosion-files", 1, 1), Duration.ofMillis(INTERVAL_MILLIS), check));
     }
 
     private void check(Listener listener) {

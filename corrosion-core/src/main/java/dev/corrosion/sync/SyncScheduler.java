@@ -57,6 +57,9 @@ public final class SyncScheduler {
             effects.add(nextTick());
         } else if (event instanceof SyncEvent.PeerUp up) {
             appeared(up.peer(), up.address(), effects);
+            if (effects.isEmpty() && !neighbours.test(up.peer())) {
+                return effects;
+            }
         } else if (event instanceof SyncEvent.NeighboursChanged changed) {
             neighboursChanged(changed.neighbours());
         } else if (event instanceof SyncEvent.PeerGone gone) {

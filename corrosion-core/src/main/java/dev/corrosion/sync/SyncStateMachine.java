@@ -372,13 +372,12 @@ public final class SyncStateMachine {
     /**
      * Returns what this node tells others.
      *
-     * @param members the members that membership still knows. Others must not learn of forgotten ones, or they would count for ever
+     * @param known whether membership still knows a member. Others must not learn of forgotten ones, or they would count for ever
      */
-    public QuorumView view(Supplier<Set<ActorId>> members) {
-        Set<ActorId> known = quorum.absent().isEmpty() ? Set.of() : members.get();
+    public QuorumView view(Predicate<ActorId> known) {
         return new QuorumView(
                 isCurrent(),
-                quorum.absent().stream().filter(known::contains).limit(MAX_TOLD).toList(),
+                quorum.absent().stream().filter(known).limit(MAX_TOLD).toList(),
                 facts.sync().members().size() < MembershipOptions.SMALL ? Map.of() : quorum.ages(updatedAt),
                 quorum.votes() > MembershipOptions.SMALL ? quorum.votes() : 0);
     }

@@ -120,9 +120,40 @@ class BroadcastTest {
     }
 
     @Test
+    void forwardsVersionThatAntiEntropyHasBroughtFirst() {
+        view(LARGE);
+        int origin = originRelayedBySelf();
+        applied.add(new VersionId(actor(origin), 1));
+        Changes changes = new Changes(List.of(part(origin, 1, 10)));
+
+        assertThat(broadcast.on(received(origin, changes), now)).noneMatch(Deliver.class::isInstance);
+        assertThat(sends(new Flush())).extracting(Send::message).containsExactly(changes);
+        assertThat(broadcast.on(received(origin, changes), now)).isEmpty();
+    }
+
+    @Test
+    void asksNearAnnouncerWithoutWaitingForFarOne() {
+        view(LARGE);
+        Have have = new Have(List.of(new VersionId(actor(1), 1)));
+        int far = IntStream.range(1, LARGE)
+                .filter(node -> !routes(LARGE).isNear(actor(node)))
+                .findFirst()
+                .orElseThrow();
+        sends(received(far, have));
+        now += options.farPatience().toNanos();
+        assertThat(sends(new Tick())).flatMap(Send::to).containsExactly(address(far));
+
+        sends(received(sameRegion(1), have));
+        now += options.patience().toNanos();
+
+        assertThat(sends(new Tick())).flatMap(Send::to).containsExactly(address(sameRegion(1)));
+    }
+
+    @Test
     void treatsVersionsInLedgerAsDuplicates() {
         view(LARGE);
         applied.add(new VersionId(actor(7), 1));
+        applied.add(new VersionId(actor(7), 2));
         assertThat(broadcast.on(received(7, new Changes(List.of(part(7, 1, 10)))), now))
                 .isEmpty();
         assertThat(broadcast.duplicates()).isEqualTo(1);

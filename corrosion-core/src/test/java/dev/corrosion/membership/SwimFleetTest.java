@@ -92,6 +92,36 @@ class SwimFleetTest {
         assertThat(seen).containsExactlyInAnyOrder(Member.State.SUSPECT, Member.State.ALIVE);
     }
 
+    @Test
+    void accusesLaterAfterManyFalseAlarmsUntilTheyFade() {
+        SwimFleet fleet = new SwimFleet(100, Lifeguard.ON, 0, 1);
+        Set<Integer> suspects = new HashSet<>();
+        fleet.observe((observer, member, change, now) -> suspects.add(member));
+        pause(fleet, 0, 25);
+        assertThat(suspects).hasSizeGreaterThan(10);
+
+        suspects.clear();
+        pause(fleet, 25, 50);
+        assertThat(suspects).isEmpty();
+
+        fleet.run(Duration.ofMinutes(4));
+        assertThat(Duration.ofNanos(detection(fleet, 99, 99))).isLessThan(Duration.ofSeconds(4));
+    }
+
+    @Test
+    void detectsCrashAsSoonWhileOneMemberPausesAgainAndAgain() {
+        SwimFleet fleet = new SwimFleet(100, Lifeguard.ON, 0, 1);
+        IntStream.range(0, 20).forEach(round -> pause(fleet, 0, 1));
+
+        assertThat(Duration.ofNanos(detection(fleet, 99, 99))).isLessThan(Duration.ofSeconds(4));
+    }
+
+    private static void pause(SwimFleet fleet, int from, int to) {
+        IntStream.range(from, to)
+                .forEach(node -> fleet.starve(node, Duration.ofSeconds(2).toNanos()));
+        fleet.run(Duration.ofSeconds(5));
+    }
+
     @Tag("long")
     @Test
     void declaresNobodyDownDespitePacketLoss() {

@@ -99,7 +99,8 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
                 progress,
                 guard,
                 tables,
-                () -> DatabaseSize.measure(context.database(), readers));
+                () -> DatabaseSize.measure(context.database(), readers),
+                members::lag);
         members.addNeighbourListener(client::neighboursChanged);
         members.addListener(new MemberView.Listener() {
             @Override

@@ -17,6 +17,7 @@ import dev.corrosion.node.runtime.Neighbourhood;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.SingleReplyExchange;
+import dev.corrosion.node.runtime.Timers;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.node.snapshot.DatabaseSize;
 import dev.corrosion.node.snapshot.SnapshotClient;
@@ -56,6 +57,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,6 +72,10 @@ public final class SyncClient {
     private static final Duration FORBIDDEN_WAIT = Duration.ofSeconds(2);
 
     private static final int MAX_SEARCHED = 16_384;
+    private static final int LAG_FACTOR = 256;
+
+    /** Stands for the size of this database if nothing differs, since no snapshot is considered then. */
+    private static final DatabaseSize UNMEASURED = new DatabaseSize(Long.MAX_VALUE, false);
 
     private final ActorId self;
     private final EventLoop loop;
@@ -88,6 +94,8 @@ public final class SyncClient {
     private final Supplier<CompletableFuture<DatabaseSize>> size;
     private final SyncScheduler scheduler;
     private final GapDetector gaps;
+    private final LongSupplier lag;
+    private final Timers<SyncEvent> timers;
 
     /** Whether this node started with an empty database and has lacked most of each peer since. On the event loop. */
     private boolean joining;
@@ -104,7 +112,10 @@ public final class SyncClient {
     /** Running exchanges, with the times at which they began. On the event loop. */
     private final Map<Long, Long> running = new HashMap<>();
 
-    /** @param size returns the size of this database; does not block or fail */
+    /**
+     * @param size returns the size of this database; does not block or fail
+     * @param lag returns how long this node has recently waited for a processor, in nanoseconds
+     */
     SyncClient(
             NodeContext context,
             ApplyQueue queue,
@@ -116,7 +127,9 @@ public final class SyncClient {
             SyncProgress progress,
             WriteGuard guard,
             TableExchange tables,
-            Supplier<CompletableFuture<DatabaseSize>> size) {
+            Supplier<CompletableFuture<DatabaseSize>> size,
+            LongSupplier lag) {
+        this.lag = lag;
         this.self = context.self();
         this.loop = context.loop();
         this.transport = context.transport();
@@ -132,6 +145,7 @@ public final class SyncClient {
         this.guard = guard;
         this.tables = tables;
         this.size = size;
+        this.timers = new Timers<>(loop, this::handle);
         this.joining = isEmpty();
         this.scheduler = new SyncScheduler(
                 context.options().syncInterval(), context.host().newRandom());
@@ -220,15 +234,27 @@ public final class SyncClient {
                 running.remove(cancel.task());
                 queue.submit(new ApplyEvent.FetchFailed(cancel.task()));
             } else if (effect instanceof SyncEffect.StartTimer timer) {
-                loop.schedule(timer.delay(), () -> handle(timer.event()));
+                timers.start(delay(timer), timer.event());
             }
         }
+    }
+
+    /** Busy nodes of a large cluster compare less often. Their ledgers mostly differ by versions that are already on their way. */
+    private Duration delay(SyncEffect.StartTimer timer) {
+        return neighbours != null && timer.event() instanceof SyncEvent.Tick
+                ? timer.delay()
+                        .plusNanos(Math.min(
+                                LAG_FACTOR * lag.getAsLong(), 2 * timer.delay().toNanos()))
+                : timer.delay();
     }
 
     /** Ends an exchange, unless it was cancelled. */
     private void end(long task, SyncEvent event) {
         loop.execute(() -> {
             if (running.remove(task) != null) {
+                if (event instanceof SyncEvent.Compared compared) {
+                    timers.cancel(new SyncEvent.CheckProgress(task, compared.peer()));
+                }
                 handle(event);
             }
         });
@@ -272,7 +298,10 @@ public final class SyncClient {
         if (found != null) {
             counters.timings.since(Timing.SYNC_ROUND, begun);
             tables.meet(compare.peer(), compare.address())
-                    .thenCompose(met -> size.get())
+                    .thenCompose(
+                            met -> found.databaseBytes() == 0 && found.holds().isEmpty()
+                                    ? CompletableFuture.completedFuture(UNMEASURED)
+                                    : size.get())
                     .thenAccept(here -> loop.execute(() -> found(compare, found, here)));
         } else if (cause instanceof LedgerComparison.OtherHorizon other) {
             align(compare, other);

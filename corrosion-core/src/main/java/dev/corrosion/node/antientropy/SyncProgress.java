@@ -20,15 +20,12 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,8 +65,6 @@ public final class SyncProgress {
     /** This and the following fields are confined to the event loop. */
     private @Nullable SyncClient client;
 
-    private List<MemberRecord> knownFrom = List.of();
-    private Set<ActorId> known = Set.of();
     private Memory stored;
     private boolean storing;
     private boolean marked;
@@ -130,22 +125,18 @@ public final class SyncProgress {
     void start(SyncClient followed) {
         client = followed;
 
-        machine.dismiss(member -> !known().contains(member)); // it is revoked
+        machine.dismiss(member -> !isKnown(member)); // it is revoked
         slowTick();
     }
 
-    /** Returns the IDs of all members. One list of members serves the many updates that a packet of rumors causes. */
-    @SuppressWarnings("ReferenceEquality")
-    private Set<ActorId> known() {
-        if (knownFrom != members.members()) {
-            knownFrom = members.members();
-            known = ids(member -> true);
-        }
-        return known;
+    private boolean isKnown(ActorId member) {
+        return members.find(member).isPresent();
     }
 
-    private Set<ActorId> ids(Predicate<MemberRecord> wanted) {
-        return members.members().stream().filter(wanted).map(MemberRecord::id).collect(Collectors.toSet());
+    private boolean hasLeft(ActorId member) {
+        return members.find(member)
+                .filter(known -> known.state() == Member.State.LEFT)
+                .isPresent();
     }
 
     /** On the event loop. */
@@ -171,11 +162,11 @@ public final class SyncProgress {
     /** Records a comparison, with the versions that the peer has and this node lacks. On the event loop. */
     void compared(ActorId peer, SyncPhase reached, QuorumView theirs, Map<ActorId, RangeSet> lacking) {
         last = context.clock().instant();
-        Set<ActorId> left = theirs.absent().isEmpty() ? Set.of() : ids(member -> member.state() == Member.State.LEFT);
+
         machine.told(new QuorumView(
                 theirs.current(),
                 theirs.absent().stream()
-                        .filter(member -> !member.equals(context.self()) && !left.contains(member))
+                        .filter(member -> !member.equals(context.self()) && !hasLeft(member))
                         .toList(),
                 Map.of(),
                 theirs.votes()));
@@ -222,8 +213,8 @@ public final class SyncProgress {
         machine.received(actor -> context.ledger().of(actor).applied().plus(applier.rejected(actor)));
         long now = context.loop().now();
         machine.update(facts(client.present(), client.snapshotProgress()), now);
-        view = new DatedView(machine.view(this::known), now);
-        store();
+        view = new DatedView(machine.view(this::isKnown), now);
+        storeUnlessDeferrable();
         if (marked && machine.hasFirstCopy()) {
             clearMark();
         }
@@ -257,10 +248,22 @@ public final class SyncProgress {
                         .or(() -> context.database().writerFailure().map(Throwable::toString)));
     }
 
+    /** A restart counts suspects anyway. Their marks change often in a large cluster, and can wait for the slow tick. */
+    private void storeUnlessDeferrable() {
+        if (!members.neighbourhood().isLarge()
+                || !stored.alone().isZero()
+                || machine.memory().absent().stream()
+                        .anyMatch(member ->
+                                !Objects.requireNonNull(client).present().contains(member)
+                                        && !stored.absent().contains(member))) {
+            store();
+        }
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored") // the next decision tries again
     private void store() {
         Memory memory = machine.memory();
-        if (!storing && !memory.equals(stored)) {
+        if (!storing && !closed && !memory.equals(stored)) {
             storing = true;
             context.database()
                     .writeInternal(connection -> SyncMarks.store(connection, memory))
@@ -268,7 +271,7 @@ public final class SyncProgress {
                         storing = false;
                         if (failure == null) {
                             stored = memory;
-                            store();
+                            storeUnlessDeferrable();
                         }
                     }));
         }
@@ -289,23 +292,26 @@ public final class SyncProgress {
     /** If other nodes answer at the addresses of all absent members, these are replaced, and not the other side of a partition. */
     private void dismissReplaced() {
         List<ActorId> absent = machine.memory().absent();
-        if (absent.isEmpty()) {
-            return;
-        }
-        Set<InetSocketAddress> taken = members.members().stream()
-                .filter(member -> member.state() == Member.State.ALIVE)
-                .map(MemberRecord::address)
-                .collect(Collectors.toCollection(HashSet::new));
-        taken.add(context.transport().address());
-        if (ids(member -> taken.contains(member.address())).containsAll(absent)) {
+        if (!absent.isEmpty()
+                && absent.stream().allMatch(id -> members.find(id)
+                        .filter(member -> isTaken(member.address()))
+                        .isPresent())) {
             machine.dismiss(member -> true);
         }
+    }
+
+    private boolean isTaken(InetSocketAddress address) {
+        return address.equals(context.transport().address())
+                || members.members().stream()
+                        .anyMatch(member -> member.state() == Member.State.ALIVE
+                                && member.address().equals(address));
     }
 
     private void slowTick() {
         dismissReplaced();
         update();
-        context.loop().schedule(SLOW_TICK, this::slowTick);
+        store();
+        context.loop().scheduleTick(SLOW_TICK, this::slowTick);
     }
 
     private void tick() {

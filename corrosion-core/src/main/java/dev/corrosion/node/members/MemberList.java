@@ -14,16 +14,16 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The other members with the versions of their software, which the state machine does not know. Event loop only. */
+/** The other members with the versions of their software, which the state machine does not know. Event loop only, except for {@link #find}. */
 final class MemberList {
 
     private record Entry(MemberRecord record, Member member) {}
 
-    private final Map<ActorId, Entry> entries = new TreeMap<>();
+    private final Map<ActorId, Entry> entries = new ConcurrentSkipListMap<>();
 
     @Nullable MemberRecord find(ActorId id) {
         Entry known = entries.get(id);

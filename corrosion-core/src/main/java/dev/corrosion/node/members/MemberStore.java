@@ -38,6 +38,12 @@ public final class MemberStore {
             + " CASE WHEN instr(since, ' ' || started_at || ' ') > 0"
             + " THEN substr(since, instr(since, ' ' || started_at || ' ') + length(started_at) + 2) END FROM " + TABLE;
 
+    static final String PUT = "INSERT INTO " + TABLE
+            + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ? || ?) ON CONFLICT DO UPDATE SET name = excluded.name,"
+            + " region = excluded.region, host = excluded.host, port = excluded.port, state = excluded.state,"
+            + " incarnation = excluded.incarnation, started_at = excluded.started_at,"
+            + " since = excluded.since";
+
     private MemberStore() {}
 
     public static void createTable(Connection connection) throws SQLException {
@@ -53,35 +59,33 @@ public final class MemberStore {
     /**
      * Inserts or updates a member.
      *
+     * @param insert the statement {@link #PUT}
      * @param software version that the member runs; null if unknown
      * @param since time of the last state change, in milliseconds
      */
-    static void put(Connection connection, MemberRecord member, @Nullable String software, long since)
+    static void put(PreparedStatement insert, MemberRecord member, @Nullable String software, long since)
             throws SQLException {
         String run = software == null ? "" : " " + member.startedAt() + " " + software;
-        try (PreparedStatement insert = connection.prepareStatement("INSERT INTO " + TABLE
-                + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ? || ?) ON CONFLICT DO UPDATE SET name = excluded.name,"
-                + " region = excluded.region, host = excluded.host, port = excluded.port, state = excluded.state,"
-                + " incarnation = excluded.incarnation, started_at = excluded.started_at,"
-                + " since = excluded.since")) {
-            insert.setString(1, member.id().toString());
-            insert.setString(2, member.name());
-            insert.setString(3, member.region());
-            insert.setString(4, member.address().getAddress().getHostAddress());
-            insert.setInt(5, member.address().getPort());
-            insert.setString(6, member.state().name());
-            insert.setLong(7, member.incarnation());
-            insert.setLong(8, member.startedAt());
-            insert.setLong(9, since);
-            insert.setString(10, run);
-            insert.executeUpdate();
-        }
+
+        insert.setString(1, member.id().toString());
+        insert.setString(2, member.name());
+        insert.setString(3, member.region());
+        insert.setString(4, member.address().getAddress().getHostAddress());
+        insert.setInt(5, member.address().getPort());
+        insert.setString(6, member.state().name());
+        insert.setLong(7, member.incarnation());
+        insert.setLong(8, member.startedAt());
+        insert.setLong(9, since);
+        insert.setString(10, run);
+        insert.executeUpdate();
     }
 
     /** Stores the members that another database has known. */
     public static void remember(Connection connection, List<MemberRecord> members, long now) throws SQLException {
-        for (MemberRecord member : members) {
-            put(connection, member, null, now);
+        try (PreparedStatement insert = connection.prepareStatement(PUT)) {
+            for (MemberRecord member : members) {
+                put(insert, member, null, now);
+            }
         }
     }
 

@@ -8,12 +8,14 @@ import dev.corrosion.store.Database;
 import dev.corrosion.store.Statements;
 import dev.corrosion.store.WriteTask;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,9 @@ public final class MemberStoreWriter {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+    /** A node that is short of processor time pauses for this multiple of its lag, so that more changes share a transaction. */
+    private static final int LAG_FACTOR = 16;
+
     /** Member to be stored; empty if it is to be deleted. */
     private record Entry(
             Optional<MemberRecord> member, @Nullable String software, long since) {}
@@ -39,12 +44,17 @@ public final class MemberStoreWriter {
     private final CompletableFuture<Void> selfWritten = new CompletableFuture<>();
     private final Runnable changed;
     private final MemberRows rows;
+    private final LongSupplier lag;
     private Map<ActorId, Entry> waiting = new LinkedHashMap<>();
     private boolean writing;
     private boolean failing;
 
-    /** @param changed called on the writer thread after each commit */
-    public MemberStoreWriter(EventLoop loop, Database database, ActorId self, Runnable changed) {
+    /**
+     * @param changed called on the writer thread after each commit
+     * @param lag returns how long this node has recently waited for a processor, in nanoseconds
+     */
+    public MemberStoreWriter(EventLoop loop, Database database, ActorId self, Runnable changed, LongSupplier lag) {
+        this.lag = lag;
         this.loop = loop;
         this.database = database;
         this.self = self;
@@ -92,7 +102,7 @@ public final class MemberStoreWriter {
                     }
                     if (failure == null) {
                         failing = false;
-                        writeNext();
+                        pause();
                     } else {
                         retry(batch, failure);
                     }
@@ -106,6 +116,15 @@ public final class MemberStoreWriter {
         failing = true;
         batch.forEach(waiting::putIfAbsent);
         loop.schedule(RETRY_DELAY, this::writeNext);
+    }
+
+    private void pause() {
+        long nanos = Math.min(LAG_FACTOR * lag.getAsLong(), RETRY_DELAY.toNanos());
+        if (nanos == 0) {
+            writeNext();
+        } else {
+            loop.schedule(Duration.ofNanos(nanos), this::writeNext);
+        }
     }
 
     private void writeNext() {
@@ -123,16 +142,18 @@ public final class MemberStoreWriter {
 
         @Override
         public Boolean run(Connection connection) throws SQLException {
-            for (Map.Entry<ActorId, Entry> entry : batch.entrySet()) {
-                Optional<MemberRecord> member = entry.getValue().member();
-                if (member.isPresent()) {
-                    MemberStore.put(
-                            connection,
-                            member.get(),
-                            entry.getValue().software(),
-                            entry.getValue().since());
-                } else {
-                    MemberStore.remove(connection, entry.getKey());
+            try (PreparedStatement put = connection.prepareStatement(MemberStore.PUT)) {
+                for (Map.Entry<ActorId, Entry> entry : batch.entrySet()) {
+                    Optional<MemberRecord> member = entry.getValue().member();
+                    if (member.isPresent()) {
+                        MemberStore.put(
+                                put,
+                                member.get(),
+                                entry.getValue().software(),
+                                entry.getValue().since());
+                    } else {
+                        MemberStore.remove(connection, entry.getKey());
+                    }
                 }
             }
             return true;

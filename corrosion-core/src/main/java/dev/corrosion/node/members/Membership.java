@@ -8,6 +8,7 @@ import dev.corrosion.membership.Swim;
 import dev.corrosion.membership.SwimConfig;
 import dev.corrosion.membership.SwimEffect;
 import dev.corrosion.membership.SwimEvent;
+import dev.corrosion.membership.SwimTimer;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.Neighbourhood;
@@ -15,6 +16,7 @@ import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.PeerQuota;
 import dev.corrosion.node.runtime.RateLimitedLog;
+import dev.corrosion.node.runtime.Timers;
 import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.ProtocolException;
@@ -22,7 +24,6 @@ import dev.corrosion.protocol.PushPull;
 import dev.corrosion.protocol.Rumor;
 import dev.corrosion.protocol.SwimPacket;
 import dev.corrosion.protocol.Wire;
-import dev.corrosion.store.SqlErrors;
 import dev.corrosion.sync.SyncStateMachine;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.ExchangeHandler;
@@ -41,7 +42,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -57,9 +57,6 @@ public final class Membership implements MemberView {
 
     private static final Logger log = LoggerFactory.getLogger(Membership.class);
 
-    /** How long an identity conflict is reported after it was last seen. */
-    private static final long CONFLICT_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     /**
      * Member records in received messages that wait for the event loop: some hundred bytes each. A packet has a few, a
      * full view as many as there are members.
@@ -72,8 +69,6 @@ public final class Membership implements MemberView {
     /** Log lines about state changes in each {@link RateLimitedLog#QUIET}: enough for a large cluster that starts. */
     static final int MAX_LINES = 1000;
 
-    private record Conflict(InetSocketAddress address, long since, long lastSeen) {}
-
     private final EventLoop loop;
     private final Transport transport;
     private final MemberStoreWriter journal;
@@ -82,6 +77,8 @@ public final class Membership implements MemberView {
     private final Clock clock;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Swim swim;
+    private final Timers<SwimTimer> timers;
+    private final IdentityConflict conflict;
     private final NeighbourLinks links;
     private final IncarnationCheck plausible;
     private final MemberRuns runs;
@@ -103,14 +100,20 @@ public final class Membership implements MemberView {
     private volatile List<Member> view = List.of();
     private volatile MemberRecord self;
     private volatile MemberRuns.@Nullable Listener copies;
-    private volatile Optional<Conflict> conflict = Optional.empty();
 
     /** @param stored called on the writer thread after changes of the membership have been written to {@link MemberStore} */
     public Membership(NodeContext context, SeedResolver seeds, List<MemberRecord> remembered, Runnable stored) {
         this.loop = context.loop();
         this.transport = context.transport();
-        this.journal = new MemberStoreWriter(loop, context.database(), context.self(), stored);
+        this.journal = new MemberStoreWriter(
+                loop,
+                context.database(),
+                context.self(),
+                stored,
+                () -> neighbourhood().isLarge() ? lag() : 0);
         this.seeds = seeds;
+        this.timers = new Timers<>(loop, timer -> handle(new SwimEvent.TimerFired(timer)));
+        this.conflict = new IdentityConflict(context.self());
         this.counters = context.counters();
         this.clock = context.clock();
         this.plausible = new IncarnationCheck(clock);
@@ -288,6 +291,11 @@ public final class Membership implements MemberView {
     }
 
     @Override
+    public Optional<MemberRecord> find(ActorId id) {
+        return Optional.ofNullable(shown.find(id));
+    }
+
+    @Override
     public List<Member> view() {
         return view;
     }
@@ -339,11 +347,7 @@ public final class Membership implements MemberView {
 
     /** Returns a description of the problem if another live node has the identity of this one, which must keep it. */
     public Optional<String> identityConflict() {
-        return conflict.filter(seen -> loop.now() - seen.lastSeen() < CONFLICT_NANOS)
-                .map(seen -> "the node at " + seen.address() + " has the same actor id as this one ("
-                        + swim.self().id()
-                        + "): one database file is a copy of the other. Stop one of the nodes, and "
-                        + SqlErrors.START_ANEW);
+        return conflict.describe(loop.now());
     }
 
     private void handle(SwimEvent event) {
@@ -465,7 +469,9 @@ public final class Membership implements MemberView {
                 ask(exchange.with(), shown.withSoftware(exchange.view()));
             }
         } else if (effect instanceof SwimEffect.StartTimer timer) {
-            loop.schedule(timer.delay(), () -> handle(new SwimEvent.TimerFired(timer.timer())));
+            timers.start(timer.delay(), timer.timer());
+        } else if (effect instanceof SwimEffect.CancelTimer cancelled) {
+            timers.cancel(cancelled.timer());
         } else if (effect instanceof SwimEffect.ResolveSeeds) {
             rejoin();
         } else if (effect instanceof SwimEffect.MemberChanged changed) {
@@ -480,7 +486,7 @@ public final class Membership implements MemberView {
             selfChanged(changed.self());
         } else if (effect instanceof SwimEffect.IdentityConflict seen) {
             if (!Objects.requireNonNull(copies).copyFound()) {
-                conflict(seen.address());
+                conflict.seen(seen.address(), loop.now());
             }
         }
     }
@@ -595,14 +601,5 @@ public final class Membership implements MemberView {
         List<SwimEffect.MemberChanged> news = List.copyOf(untold);
         untold.clear();
         news.forEach(change -> listeners.forEach(listener -> listener.memberChanged(change.before(), change.after())));
-    }
-
-    private void conflict(InetSocketAddress address) {
-        long now = loop.now();
-        Optional<Conflict> seen = conflict.filter(known -> now - known.lastSeen() < CONFLICT_NANOS);
-        conflict = Optional.of(new Conflict(address, seen.map(Conflict::since).orElse(now), now));
-        if (seen.isEmpty()) {
-            log.error("Identity conflict: {}", identityConflict().orElse(""));
-        }
     }
 }

@@ -14,6 +14,11 @@ public interface EventLoop extends AutoCloseable {
 
     void schedule(Duration delay, Runnable task);
 
+    /** Schedules the next run of a periodic check. The check may run early, to share a wake-up with other checks. */
+    default void scheduleTick(Duration period, Runnable check) {
+        schedule(period, check);
+    }
+
     /**
      * Schedules a task that is usually cancelled.
      *

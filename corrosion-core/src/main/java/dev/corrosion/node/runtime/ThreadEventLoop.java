@@ -1,6 +1,7 @@
 package dev.corrosion.node.runtime;
 
 import dev.corrosion.internal.Threads;
+import dev.corrosion.internal.Ticks;
 import dev.corrosion.store.ThreadActivity;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
@@ -54,6 +55,11 @@ public final class ThreadEventLoop implements EventLoop {
     @Override
     public void schedule(Duration delay, Runnable task) {
         scheduleRevocable(delay, task);
+    }
+
+    @Override
+    public void scheduleTick(Duration period, Runnable check) {
+        schedule(Duration.ofNanos(Ticks.untilNext(period.toNanos(), now())), check);
     }
 
     @Override

@@ -135,7 +135,7 @@ public final class RowExpiry {
                     if (failure != null) {
                         log.debug("Failed to look for expired rows: {}", failure.toString());
                     }
-                    context.loop().schedule(TICK, this::tick);
+                    context.loop().scheduleTick(TICK, this::tick);
                 });
     }
 

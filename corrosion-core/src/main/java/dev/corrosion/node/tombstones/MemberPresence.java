@@ -4,10 +4,8 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.MemberRecord;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Presence of the other members, as the tombstone collection needs it.
@@ -18,14 +16,9 @@ import java.util.TreeSet;
  */
 record MemberPresence(Set<ActorId> counted, Set<ActorId> present, boolean current) {
 
-    MemberPresence {
-        counted = Collections.unmodifiableSet(new TreeSet<>(counted));
-        present = Collections.unmodifiableSet(new TreeSet<>(present));
-    }
-
     static MemberPresence of(Collection<MemberRecord> members, boolean current) {
-        Set<ActorId> counted = new HashSet<>();
-        Set<ActorId> present = new HashSet<>();
+        Set<ActorId> counted = new LinkedHashSet<>();
+        Set<ActorId> present = new LinkedHashSet<>();
         for (MemberRecord member : members) {
             if (member.state() != Member.State.LEFT) {
                 counted.add(member.id());

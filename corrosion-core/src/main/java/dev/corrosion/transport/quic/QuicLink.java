@@ -1,6 +1,7 @@
 package dev.corrosion.transport.quic;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.internal.Ticks;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
@@ -46,7 +47,7 @@ final class QuicLink implements FrameSink {
     private static final int MAX_EARLY_DATAGRAMS = 16;
 
     /** Checks of the packet counters during the time after which a silent peer is considered lost. */
-    private static final int CHECKS_PER_SILENCE = 8;
+    private static final int CHECKS_PER_SILENCE = 10;
 
     /** Time after which a silent peer is considered lost, as a multiple of the connect timeout. */
     private static final int SILENCE_PER_CONNECT_TIMEOUT = 2;
@@ -381,8 +382,7 @@ final class QuicLink implements FrameSink {
     }
 
     private void checkLater() {
-        // All links are checked at the same time, so that an idle node wakes up less often.
-        long untilNext = silenceCheckNanos - Math.floorMod(node.nanoTime().getAsLong(), silenceCheckNanos);
+        long untilNext = Ticks.untilNext(silenceCheckNanos, node.nanoTime().getAsLong());
         silenceCheck = channel.eventLoop().schedule(this::checkSilence, untilNext, TimeUnit.NANOSECONDS);
     }
 

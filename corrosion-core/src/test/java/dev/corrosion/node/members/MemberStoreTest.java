@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -61,7 +62,9 @@ class MemberStoreTest {
 
     private void put(Member.State state, long startedAt, @Nullable String software, long since) throws SQLException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
-        MemberStore.put(connection, new MemberRecord(ID, "n", "", address, startedAt, 1, state), software, since);
+        try (PreparedStatement put = connection.prepareStatement(MemberStore.PUT)) {
+            MemberStore.put(put, new MemberRecord(ID, "n", "", address, startedAt, 1, state), software, since);
+        }
     }
 
     private void requireRow(Member.State state, long since, @Nullable String software) throws SQLException {

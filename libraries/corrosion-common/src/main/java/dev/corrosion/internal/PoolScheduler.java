@@ -5,6 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Exceptions;
@@ -46,13 +47,18 @@ final class PoolScheduler implements Scheduler, Scheduler.Worker {
 
     @Override
     public Disposable schedulePeriodically(Runnable action, long delay, long period, TimeUnit unit) {
-        Task task = new Task(Schedulers.onSchedule(action), unit.toNanos(period));
+        return schedule(action, unit.toNanos(delay), period < 0 ? null : () -> unit.toNanos(period));
+    }
+
+    /** @param pause returns the nanoseconds from the end of a run to the next; null if the task runs once */
+    Disposable schedule(Runnable action, long delayNanos, @Nullable LongSupplier pause) {
+        Task task = new Task(Schedulers.onSchedule(action), pause);
         tasks.add(task); // before the pool is asked; dispose() does both in the opposite order
         if (isDisposed()) {
             task.dispose();
             throw Exceptions.failWithRejected();
         }
-        task.runIn(unit.toNanos(delay));
+        task.runIn(delayNanos);
         return task;
     }
 
@@ -76,17 +82,17 @@ final class PoolScheduler implements Scheduler, Scheduler.Worker {
 
         private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
-        /** Negative if the task runs once. */
-        private final long periodNanos;
+        /** Null if the task runs once. */
+        private final @Nullable LongSupplier pause;
 
         /** Null when the task is disposed. */
         private volatile @Nullable Runnable action;
 
         private @Nullable Future<?> timer;
 
-        Task(Runnable action, long periodNanos) {
+        Task(Runnable action, @Nullable LongSupplier pause) {
             this.action = action;
-            this.periodNanos = periodNanos;
+            this.pause = pause;
         }
 
         synchronized void runIn(long nanos) {
@@ -106,10 +112,10 @@ final class PoolScheduler implements Scheduler, Scheduler.Worker {
                     current.run();
                 }
             } finally {
-                if (periodNanos < 0 || pool.isShutdown()) {
+                if (pause == null || pool.isShutdown()) {
                     dispose();
                 } else {
-                    runIn(periodNanos);
+                    runIn(pause.getAsLong());
                 }
             }
         }
