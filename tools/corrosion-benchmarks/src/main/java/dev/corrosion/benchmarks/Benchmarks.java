@@ -6,6 +6,8 @@ import dev.corrosion.benchmarks.cost.CostBenchmark;
 import dev.corrosion.benchmarks.cost.CostNode;
 import dev.corrosion.benchmarks.cost.CostOptions;
 import dev.corrosion.benchmarks.cost.HttpWriteBenchmark;
+import dev.corrosion.benchmarks.crowd.CrowdBenchmark;
+import dev.corrosion.benchmarks.crowd.CrowdNodes;
 import dev.corrosion.benchmarks.discovery.ConsulApiBenchmark;
 import dev.corrosion.benchmarks.discovery.ConsulApiNode;
 import dev.corrosion.benchmarks.discovery.DiscoveryBenchmark;
@@ -39,7 +41,7 @@ import java.util.List;
 public final class Benchmarks {
 
     private static final String HELP = """
-            usage: java -jar benchmarks.jar store|simulate|regional|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres [options]
+            usage: java -jar benchmarks.jar store|simulate|regional|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd [options]
 
             Prints the results as lines of the form "name: value", followed by a line for each target.
 
@@ -49,7 +51,7 @@ public final class Benchmarks {
             + SubscriptionOptions.HELP + "\n" + DiscoveryBenchmarkOptions.HELP + "\n" + ConsulApiBenchmark.HELP + "\n"
             + RollingOptions.HELP + "\n" + ClientsBenchmark.HELP + "\n"
             + BackupBenchmark.HELP + "\n" + CostOptions.HELP + "\n" + HttpWriteBenchmark.HELP + "\n"
-            + PostgresBenchmark.HELP;
+            + PostgresBenchmark.HELP + "\n" + CrowdBenchmark.HELP;
 
     private Benchmarks() {}
 
@@ -96,6 +98,10 @@ public final class Benchmarks {
                 case "postgres" ->
                     Arguments.parse(options, given -> new PostgresBenchmark(given, report))
                             .run();
+                case "crowd" ->
+                    Arguments.parse(options, given -> new CrowdBenchmark(given, report))
+                            .run();
+                case CrowdNodes.COMMAND -> Answers.give(new CrowdNodes(Path.of(options.get(0))));
                 default -> throw new UsageException("unknown benchmark " + arguments.get(0));
             }
             return 0;

@@ -1,0 +1,27 @@
+package dev.corrosion.benchmarks.crowd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.corrosion.benchmarks.Benchmarks;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("benchmark")
+class CrowdBenchmarkTest {
+
+    @Test
+    void countsOneEventForEachWriteAndNode() throws Exception {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        List<String> arguments = List.of("crowd", "--nodes", "20", "--writes", "3", "--idle", "1");
+
+        int status = Benchmarks.run(arguments, new PrintStream(out, true, StandardCharsets.UTF_8), System.err);
+
+        assertThat(status).isZero();
+        assertThat(out.toString(StandardCharsets.UTF_8).lines())
+                .contains("writes.events: 60", "writes after the replacement.events: 60");
+    }
+}
