@@ -380,6 +380,18 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <!-- Users install from a clone, and their IDE shows the Javadoc from these jars. -->
+      <plugin>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>${maven-source-plugin.version}</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>${maven-enforcer-plugin.version}</version>
@@ -608,22 +620,11 @@
       </build>
     </profile>
     <profile>
-      <!-- Sources and Javadoc, for .ci/release. It is also all that a public repository asks for:
+      <!-- Javadoc, for .ci/release. It is also all that a public repository asks for:
            ./mvnw deploy -Prelease -DskipTests -DaltDeploymentRepository=ID::URL, where -Dgpg.skip=false adds signatures. -->
       <id>release</id>
       <build>
         <plugins>
-          <plugin>
-            <artifactId>maven-source-plugin</artifactId>
-            <version>${maven-source-plugin.version}</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>${maven-javadoc-plugin.version}</version>

@@ -73,6 +73,7 @@ class QuietLogTests {
         assertThat(process.exitValue()).as(output).isZero();
         assertThat(output).contains("Registered", "webEnvironment = RANDOM_PORT");
         assertThat(SampleNode.warnings(output)).isEmpty();
+        assertThat(output).contains(", create the view").doesNotContain("schema: create the view");
     }
 
     /** The other process. */

@@ -28,6 +28,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,9 +63,19 @@ final class PlanRunner {
             return;
         }
         replication.begin(connection);
+        // The first start creates every table, index and view, which is worth only one line of the log.
+        boolean onlyCreates = steps.stream()
+                .allMatch(planned -> planned.step() instanceof CreateTable || planned.step() instanceof CreateObject);
+        if (onlyCreates) {
+            log.info(
+                    "schema: {}",
+                    steps.stream().map(planned -> planned.step().description()).collect(Collectors.joining(", ")));
+        }
         for (PlannedStep planned : steps) {
             if (faults.count() == 0) {
-                log.info("schema: {}", planned.step().description());
+                if (!onlyCreates) {
+                    log.info("schema: {}", planned.step().description());
+                }
             } else if (!(planned.step() instanceof RebuildTable || planned.step() instanceof AdoptTable)) {
                 continue; // does not check rows, and may need the step that failed
             }
