@@ -1,4 +1,7 @@
-/** Wiring: creates the components of a node, connects them, and implements the public API on top of them. */
+/**
+ * The running node. This package creates the components and implements the public API. Its subpackages do the I/O for
+ * the state machines, and contain replication, snapshots, tombstone collection, verification, expiry and healing.
+ */
 @Internal
 @NullMarked
 package dev.corrosion.node;

@@ -26,10 +26,13 @@ public final class InitialSync {
     /** Time for which a new node looks for a source, unless it was told to wait. */
     public static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(5);
 
-    /** The same, if it knows that a cluster exists. */
+    /** Time for which a new node looks for a source if there are signs that a cluster exists. */
     public static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(30);
 
-    /** More than one, since a source may lag, or be an empty node of a version that does not say so. */
+    /**
+     * Number of sources to compare with. A single source may lag, or may be an empty node whose software does not
+     * report its phase.
+     */
     private static final int SOURCES = 2;
 
     /** State of the database at the start. */
@@ -105,7 +108,7 @@ public final class InitialSync {
         }
     }
 
-    /** Decides anew. */
+    /** Recomputes whether the node is synced, and whether it may answer clients. */
     public void update(Facts facts, long now) {
         if (synced) {
             return;
@@ -139,7 +142,10 @@ public final class InitialSync {
         available = !waiting && !(start != Start.MEMBER && facts.snapshot());
     }
 
-    /** A new node that was told to wait never gives up on a cluster that exists: it would replace a node that has the data. */
+    /**
+     * Returns whether the search for a source has timed out. A new node that was told to wait never times out while a
+     * cluster exists: once the empty node is ready, a rolling update would stop a node that has the data.
+     */
     private boolean isExpired(boolean hasCluster, long elapsed) {
         if (timeout != null) {
             return elapsed >= timeout.toNanos() && !(hasCluster && start != Start.MEMBER);

@@ -13,9 +13,11 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Counts the majority by dynamic voting. A member that stops answering keeps its vote until this node has
- * heard from a majority afterwards. So members that are replaced one by one do not add up, and a minority that notices a partition
- * gradually does not vote the others out. This node always has a vote. Not thread-safe.
+ * Counts the majority by dynamic voting. This node always has a vote. Not thread-safe.
+ *
+ * <p>If dead members kept their votes, a cluster whose nodes are replaced one by one would lose its majority. If they
+ * lost their votes at once, each side of a partition would have a majority. So a member that stops answering keeps its
+ * vote until this node has heard from a majority afterwards.
  */
 final class Quorum {
     private final Set<ActorId> alive = new HashSet<>();

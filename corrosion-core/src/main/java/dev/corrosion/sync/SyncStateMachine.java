@@ -21,8 +21,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the {@link SyncState} of a node: whether it has the data, and whether it is alone. Both need positive evidence, which seeing
- * nobody is not. Not thread-safe. Time is in nanoseconds of any origin.
+ * Decides the {@link SyncState} of a node: whether the node has the data, and whether it is the only node. A node that
+ * sees no member may merely be cut off, so both decisions need positive evidence. Not thread-safe. Time is in
+ * nanoseconds of any origin.
  */
 public final class SyncStateMachine {
     /** Absent members that a comparison names. */
@@ -176,7 +177,7 @@ public final class SyncStateMachine {
         healing = reason;
     }
 
-    /** Takes the votes of absent members. */
+    /** Removes the votes of the absent members that match. */
     public void dismiss(Predicate<ActorId> members) {
         quorum.dismiss(members);
     }
@@ -188,7 +189,8 @@ public final class SyncStateMachine {
      */
     public void told(QuorumView view) {
         if (view.current()) {
-            // A member that is down here has usually been suspect there for long, so the peer has voted it out.
+            // The peer has a majority. If the peer no longer counts a member that is down here, that majority has voted
+            // the member out.
             Set<ActorId> counted = Set.copyOf(view.absent());
             quorum.follow(
                     member ->
@@ -214,7 +216,7 @@ public final class SyncStateMachine {
         return Stream.of(initial, catchUp).filter(sync -> !sync.isSynced()).toList();
     }
 
-    /** Decides anew. */
+    /** Recomputes the state from the given facts. */
     public void update(Facts known, long now) {
         facts = known;
         initial.update(facts.sync(), now);

@@ -47,7 +47,10 @@ final class AdaptiveLoadBalancer
     final AtomicLong retries = new AtomicLong();
     final AtomicLong retriesOverBudget = new AtomicLong();
 
-    /** Completes when there has been an instance. Anyone can make a gateway ask for names that have none. */
+    /**
+     * Completes when the first instance is chosen. Any client of a gateway can cause load balancers for invented names,
+     * and those must not count as services.
+     */
     final CompletableFuture<AdaptiveLoadBalancer> inUse = new CompletableFuture<>();
 
     private final ClientSettings settings;

@@ -19,14 +19,20 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * The one or two attempts of a call, and the rule for the second. It is an attribute of the request, by which a client and
- * the {@link AdaptiveLoadBalancer} tell each other what has happened. Thread-safe.
+ * The one or two attempts of a call. A call <em>moves</em> when it gets a second attempt at another instance, and
+ * {@link #move} has the rule for that. Thread-safe.
+ *
+ * <p>Only the HTTP client knows how an attempt has ended, and only the {@link AdaptiveLoadBalancer} knows the
+ * instances. They share this object as an attribute of the request.
  */
 final class Attempts {
 
     static final String ATTRIBUTE = Attempts.class.getName();
 
-    /** For clients whose requests have no attributes. The load balancer takes it when it sees the request first. */
+    /**
+     * Passes the attempts to the load balancer if the requests of a client have no attributes. The load balancer clears
+     * the value when the request starts.
+     */
     static final ThreadLocal<@Nullable Attempts> OF_NEXT_REQUEST = new ThreadLocal<>();
 
     private static final List<String> RETRY_LIBRARIES =
@@ -158,7 +164,10 @@ final class Attempts {
         return moved;
     }
 
-    /** Runs the call of a blocking client. An exception of another type stems from an interceptor. */
+    /**
+     * Runs the call of a blocking client. Only an {@link IOException} can move the call, since other exceptions come
+     * from interceptors.
+     */
     <T> T runBlocking(boolean safe, BlockingAttempt<T> attempt) throws IOException {
         for (boolean second = false; ; second = true) {
             OF_NEXT_REQUEST.set(this);

@@ -34,7 +34,10 @@ final class Chooser {
     private static final String OTHERS_ANSWERED = " while other instances answered";
     private static final long PLAN_INTERVAL = Duration.ofMillis(250).toNanos();
 
-    /** Bounds the instances of other registries, of which the catalogue does not say when they leave. */
+    /**
+     * Limit of the states of instances from other registries. The catalogue does not report when those instances leave,
+     * so their states would pile up.
+     */
     private static final int MAX_UNLISTED = 10_000;
 
     enum Outcome {
@@ -151,7 +154,8 @@ final class Chooser {
         advance(now);
         while (!listed.isEmpty()) {
             InstanceState state = rotation.next();
-            // The delay gives the place to another instance, in case that each n-th call is bad wherever it goes.
+            // If every n-th call of the application fails wherever it goes, round robin may send all those calls to one
+            // instance. A random delay of the suspect breaks that rhythm.
             if (state.inUse() && state.isSuspect() && (takeOut(state, now) || rotation.delay(random.nextDouble()))) {
                 continue;
             } else if (!state.inUse() && now >= state.nextProbe) {
@@ -231,7 +235,11 @@ final class Chooser {
         }
     }
 
-    /** Adds the latency of a call. Returns whether a late call is in time after all, since it has raised the norm. */
+    /**
+     * Records the latency of a call. When all instances slow down, such a sample raises the normal latency.
+     *
+     * @return true if the call had counted as late, but is in time by the new normal latency
+     */
     private boolean measure(Call call, long now) {
         InstanceState state = call.target;
         boolean lasting = call.late && call.start > state.lastGoodCall && state.lateCalls.series >= LATE_CALLS_IN_A_ROW;
@@ -295,7 +303,8 @@ final class Chooser {
     private void onBadCall(Call call, OutlierDetector detector, OutlierDetector.History history, long now) {
         InstanceState state = call.target;
         if (state.inUse()) {
-            if (++badCallsInUse >= FAILURES_IN_A_ROW) { // those that are out can be no worse
+            if (++badCallsInUse >= FAILURES_IN_A_ROW) {
+                // The instances in use fail too, so trying the ejected instances again cannot make things worse.
                 badCallsInUse = FAILURES_IN_A_ROW;
                 listed.stream().filter(other -> !other.inUse()).forEach(other -> probeAtNextTurn(other, now));
             }

@@ -5,7 +5,10 @@ import feign.Client;
 import feign.Request.HttpMethod;
 import feign.Retryer;
 
-/** Moves the safe calls of one Feign client, which cannot show that a request was not sent. Feign calls it by reflection. */
+/**
+ * Retries the calls of a Feign client at another instance. Feign does not report whether a request was sent, so only
+ * GET and HEAD are retried. Feign calls this class by reflection.
+ */
 public final class FeignAttempts implements Capability {
 
     private volatile boolean hasRetryer;

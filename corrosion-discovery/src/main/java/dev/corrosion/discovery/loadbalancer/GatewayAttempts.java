@@ -23,7 +23,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
-/** Follows and moves the calls of Spring Cloud Gateway for WebFlux. */
+/** Records the results of the calls of Spring Cloud Gateway for WebFlux, and retries calls at another instance. */
 final class GatewayAttempts extends ReactiveLoadBalancerClientFilter {
 
     private static final String LB = "lb";

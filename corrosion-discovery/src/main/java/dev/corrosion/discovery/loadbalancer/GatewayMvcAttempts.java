@@ -9,7 +9,10 @@ import org.springframework.cloud.gateway.server.mvc.handler.ProxyExchangeHandler
 import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 
-/** Follows and moves the calls of Gateway for Web MVC where they are sent, since its filter for load balancing is no bean. */
+/**
+ * Records and retries the calls of Gateway for Web MVC. The load balancer filter of that gateway is not a bean and
+ * cannot be replaced, so this class replaces the handler that sends the request.
+ */
 final class GatewayMvcAttempts extends ProxyExchangeHandlerFunction {
 
     GatewayMvcAttempts(BeanFactory beans) {

@@ -10,24 +10,33 @@ import org.springframework.cloud.client.ServiceInstance;
 /** What a {@link Chooser} knows of one instance. Times are nanoseconds. Not thread-safe. */
 final class InstanceState {
 
-    /** A client with a proxy may reach an instance that refuses the checks, so that one gets probes, too. */
+    /**
+     * Interval of probe calls to an instance whose port refuses connections. The HTTP client may still reach the
+     * instance through a proxy, which the check of the port does not use.
+     */
     private static final long PROBES_OF_REFUSING = Duration.ofSeconds(30).toNanos();
 
     private static final long NEVER = Long.MIN_VALUE / 2;
     private static final long FIRST_EJECTION = Duration.ofSeconds(2).toNanos();
 
-    /** With the ramp that follows, an instance has its share back 13 s after it has recovered. */
+    /**
+     * Limits the pause between probes to 8 s. With {@link #RAMP_OF_RESTORED}, a recovered instance has its full share
+     * after at most 13 s.
+     */
     private static final int MAX_DOUBLINGS = 2;
 
     private static final long RAMP_OF_RESTORED = Duration.ofSeconds(5).toNanos();
     private static final long RAMP_OF_NEW = Duration.ofSeconds(10).toNanos();
 
-    /** Time in use after which an ejection is a first one again. */
+    /** Time in use after which the back-off of probes starts again at {@link #FIRST_EJECTION}. */
     private static final long FORGIVEN_AFTER = Duration.ofSeconds(30).toNanos();
 
     enum Phase {
         IN_USE,
-        /** Its latest calls are late. A pause for garbage collection looks the same, so a probe has to confirm it. */
+        /**
+         * The latest calls are late. The cause may be a garbage collection, so the instance is ejected only if a probe
+         * is bad too.
+         */
         PAUSED,
         EJECTED
     }
@@ -44,7 +53,10 @@ final class InstanceState {
     int inFlight;
     long calls;
 
-    /** Its account in the {@link Rotation}, and its part of the calls there. */
+    /**
+     * The balance of this instance in the {@link Rotation}. The instance earns {@link #rate} credits with each call of
+     * the rotation.
+     */
     double credit;
 
     double rate;
@@ -52,7 +64,7 @@ final class InstanceState {
 
     Phase phase = Phase.IN_USE;
 
-    /** Why it is not in use. */
+    /** Why this instance is not in use. */
     String cause = "";
 
     /** Is true from a refused connection on, until a check of its port has another result. */
@@ -94,27 +106,34 @@ final class InstanceState {
         return phase == Phase.IN_USE;
     }
 
-    /** One late call is not enough, since a delay of the next ones would also delay finding an instance that hangs. */
+    /**
+     * Returns whether the turn of this instance should be delayed. One late call is not enough: only further calls can
+     * show that the instance hangs, so delaying them would delay the ejection.
+     */
     boolean isSuspect() {
         return failures.series > 0 || lateCalls.series > 1;
     }
 
-    /** Returns after how many calls of the rotation it has earned its turn. */
+    /** Returns the number of calls of the rotation after which this instance has earned its turn. */
     double due() {
         return (0.5 - credit) / rate;
     }
 
-    /** Returns how far it has come on the way to its full share, from 0 to 1. */
+    /** Returns the progress of the slow start of this instance, from 0 to 1. */
     double ramp(long now) {
         return Math.min(1, (double) (now - rampStart) / rampLength);
     }
 
-    /** Returns the part of its weight that it has at present. */
+    /** Returns the factor by which slow start and latency reduce the weight of this instance. */
     double share(long now) {
         return inUse() ? Math.max(Latency.MIN_SHARE, ramp(now) * latency.share(now)) : 1;
     }
 
-    /** Bad calls halve it, since the only instance of a zone can be found to be an outlier only by calls to others. */
+    /**
+     * Returns what this instance adds to the capacity of its zone. If the only instance of a zone got all calls, there
+     * would be no good calls to compare its bad calls with. So a series of bad calls halves the capacity, which sends
+     * some calls to other zones.
+     */
     double capacity(long now) {
         boolean bad = Math.max(failures.series, lateCalls.series) >= Chooser.LATE_CALLS_IN_A_ROW;
         return inUse() ? weight * share(now) / (bad ? 2 : 1) : 0;
@@ -129,7 +148,10 @@ final class InstanceState {
         enter(next);
     }
 
-    /** Does not wait for the result of a probe, which may never come. */
+    /**
+     * Schedules the next probe. The back-off starts when a probe is sent, because a probe that hangs never has a
+     * result.
+     */
     void postponeProbe(long now) {
         nextProbe = now + (refuses ? PROBES_OF_REFUSING : FIRST_EJECTION << doublings);
         doublings = Math.min(doublings + 1, MAX_DOUBLINGS);

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The latency of one instance, and how it compares with that of the others. It works with logarithms, so that a few slow
- * calls count little. Times are nanoseconds. Not thread-safe.
+ * Compares the latency of one instance with the <em>norm</em>, which is the usual latency of its service. Latencies are
+ * averaged as logarithms, so that a few slow calls count little. Times are nanoseconds. Not thread-safe.
  *
- * <p>A cumulative sum grows while the instance is slower than the norm. The share of the instance falls with that sum, and
- * so settles where the instance is about as fast as the others, or at the minimum.
+ * <p>A single slow call proves nothing, so a cumulative sum (CUSUM) adds up how much slower than the norm the instance
+ * is. The share of the instance falls as the sum grows. The share settles at the load with which the instance is as
+ * fast as the others, or at {@link #MIN_SHARE}.
  */
 final class Latency {
 
@@ -41,7 +42,10 @@ final class Latency {
     /** The mean before a sudden slowdown, while that lasts. */
     private double usual = UNKNOWN;
 
-    /** Differs from the norm while too many instances have yet to answer their first call. */
+    /**
+     * The norm by which a call counts as late. It is unknown while over a third of the instances have yet to answer
+     * their first call, since those instances may all be slower.
+     */
     private double normOfLateCalls = UNKNOWN;
 
     /** Lets slow instances lose at most a third of all weight, so that the others get at most 1.5 times their share. */
@@ -54,8 +58,10 @@ final class Latency {
     private long updated;
 
     /**
-     * Sets the norm: the lowest latency that no more than a third of the instances exceed, by weight. A fast answer may be a
-     * wrong one, so a fast half sets the norm only for instances that were as fast until they suddenly slowed down.
+     * Sets the norm of each instance: the lowest latency that no more than a third of the instances exceed, by weight.
+     *
+     * <p>The median would be a bad norm, because half of the instances may be fast only by giving wrong answers. The
+     * median therefore applies only to an instance that was as fast itself until it suddenly slowed down.
      */
     static void compare(List<InstanceState> states, ToDoubleFunction<InstanceState> weight) {
         List<InstanceState> slowestFirst = states.stream()
@@ -85,16 +91,18 @@ final class Latency {
     }
 
     /**
-     * Returns whether the mean has started anew.
+     * Records the latency of a call.
      *
-     * @param lasting whether the latest calls were all so slow that earlier ones say nothing about the instance
+     * @param lasting whether the latest calls were all so slow that the earlier samples must be discarded
+     * @return whether this sample is the first of a new mean
      */
     boolean add(long latency, boolean lasting, long now) {
         double value = Math.log((double) (latency + OFFSET));
         usual = lasting ? Math.min(usual, mean) : mean < usual + LATE / 2 ? UNKNOWN : usual;
         calls = lasting ? 0 : calls;
         if (calls > 0) {
-            // The mean keeps a slowdown of all instances from counting, and the value lets a recovery count at once.
+            // When all instances slow down, the latest sample rises before the norm does. When this instance recovers,
+            // its mean falls late. Taking the lower of sample and mean avoids a penalty in both cases.
             double beyond = Math.min(value - Math.sqrt(variance) / 2, mean) - norm - TOLERANCE;
             double weight = Math.min(1, (double) (now - updated) / Math.max(STEP, (double) typical()));
             double step = weight * Math.max(-LATE, Math.min(LATE, beyond));
@@ -128,7 +136,7 @@ final class Latency {
         return Math.max(0, excess - MAX_PENALTY * (double) (now - updated) / FORGIVEN_AFTER);
     }
 
-    /** Returns the sum that an instance may reach by chance. */
+    /** Returns the part of the cumulative sum that random variation explains, and that causes no penalty. */
     private double noise() {
         return 1 + 4 * Math.sqrt(variance);
     }

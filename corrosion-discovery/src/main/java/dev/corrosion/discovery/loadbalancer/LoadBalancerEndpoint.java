@@ -36,7 +36,7 @@ public final class LoadBalancerEndpoint {
         return balancers.instances(service);
     }
 
-    /** If that takes long, the lists of the last time are shown. */
+    /** Asks the load balancers for their instances. After a timeout, the endpoint shows the previous lists. */
     private void refresh() {
         Flux<Void> all = Flux.fromIterable(balancers.all()).flatMap(AdaptiveLoadBalancer::refresh);
         all.take(Duration.ofSeconds(1)).blockLast();

@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
 public final class LoadBalancers {
 
     /**
-     * A call moves only if its first attempt has failed within this time. A client starts its timeouts anew for each
-     * attempt and does not tell them, so a later move could double the wait of the application.
+     * A call is retried only if its first attempt has failed within this time. HTTP clients restart their timeouts for
+     * each attempt, and the load balancer cannot read those timeouts. A later retry could therefore double the wait of
+     * the application.
      */
     private static final Duration MOVE_WITHIN = Duration.ofMillis(100);
 

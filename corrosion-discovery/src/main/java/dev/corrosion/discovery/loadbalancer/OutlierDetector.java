@@ -1,13 +1,16 @@
 package dev.corrosion.discovery.loadbalancer;
 
 /**
- * Tells whether bad calls in a row are the fault of one instance, for one meaning of "bad". They are if the other
- * instances have had good calls meanwhile, and if chance cannot explain the series at the rate of bad calls that the
- * others have. So an endpoint that fails or is slow on all instances singles out none. Not thread-safe.
+ * Decides whether a series of bad calls is the fault of one instance. One detector counts failed calls as bad, and
+ * another one late calls. Not thread-safe.
+ *
+ * <p>An endpoint may fail on all instances, and ejecting some would only overload the rest. So an instance is an
+ * outlier only if other instances have had good calls during the series, and if the series is too improbable at the
+ * rate of bad calls of the other instances.
  */
 final class OutlierDetector {
 
-    /** A series is no chance if its probability is below e^-13, about two in a million. */
+    /** A series is significant if its probability is below e^-13, about two in a million. */
     private static final double SIGNIFICANT = 13;
 
     /** The same for probes, about one in twenty: a mistake only delays the return of an instance. */
@@ -92,7 +95,10 @@ final class OutlierDetector {
         return isOutlier(history) && -badProbes * Math.log(rateOfOthers(history)) >= SIGNIFICANT_FOR_PROBES;
     }
 
-    /** Is a half without any calls, by Laplace's rule of succession. */
+    /**
+     * Returns the fraction of bad calls of the other instances. Laplace's rule of succession makes it 0.5 before any
+     * call.
+     */
     private double rateOfOthers(History history) {
         Rate own = history.rate.in(period());
         Rate total = all.in(period());

@@ -8,7 +8,10 @@ import org.springframework.cloud.loadbalancer.blocking.client.BlockingLoadBalanc
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.http.HttpRequest;
 
-/** Moves the safe calls of {@code RestClient} and {@code RestTemplate}, which cannot show that a request was not sent. */
+/**
+ * Retries the calls of {@code RestClient} and {@code RestTemplate} at another instance. These clients do not report
+ * whether a request was sent, so only GET and HEAD are retried.
+ */
 final class RestClientAttempts extends BlockingLoadBalancerClient {
 
     RestClientAttempts(BeanFactory beans) {

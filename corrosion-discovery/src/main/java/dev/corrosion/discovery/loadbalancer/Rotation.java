@@ -6,16 +6,18 @@ import java.util.PriorityQueue;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Weighted round robin over one list of instances, by their weights, zones and shares. A call costs the chosen instance one
- * credit, which all instances of the list earn by their rates. So calls with another list, as those of a sticky session,
- * change no turn in this one. Not thread-safe.
+ * Weighted round robin over one list of instances, by their weights, zones and shares. Not thread-safe.
+ *
+ * <p>Calls can bring different lists, for example with sticky sessions. A shared counter would let the calls with one
+ * list skip turns in another list. So each instance has an account instead: a call costs the chosen instance one
+ * credit, and the instances of the same list earn that credit in proportion to their rates.
  */
 final class Rotation {
 
     /** A zone keeps its calls while it has two thirds of the capacity of an average zone. */
     private static final double ZONE_HEADROOM = 1.5;
 
-    /** Factor for the weights outside of the preferred zone; 0 while that needs no help. */
+    /** Factor for the weights outside of the preferred zone; 0 while the preferred zone can take all calls. */
     double shareOfOtherZones;
 
     /** Number of further instances that may be taken out: half of those that accept connections. */
@@ -47,7 +49,9 @@ final class Rotation {
         shareOfOtherZones = shareOfOtherZones(all, candidates, now);
         ToDoubleFunction<InstanceState> weight = state -> state.weight * (state.local ? 1 : shareOfOtherZones);
         Latency.compare(all, weight);
-        // The weight of a canary shrinks with that of the other instances, so that its part of the calls stays.
+        // A traffic rule gives a canary a fixed percentage of the calls. When other instances are ejected or slowed
+        // down, that percentage would rise. So the weight of the canary is reduced by the same factor as the total
+        // weight of the other instances.
         double whole = sum(all, state -> state.hasShareOfRule ? 0 : state.weight);
         double left = sum(all, state -> state.hasShareOfRule || !state.inUse() ? 0 : state.weight * state.share(now));
         ToDoubleFunction<InstanceState> rate = state ->
@@ -57,7 +61,10 @@ final class Rotation {
         candidates.stream().filter(state -> state.rate > 0).forEach(queue::add);
     }
 
-    /** Returns the factor for the weights in other zones at which these get the calls that the own zone cannot take. */
+    /**
+     * Returns the factor for the weights in other zones, so that those zones get only the calls that exceed the
+     * capacity of the preferred zone.
+     */
     private static double shareOfOtherZones(List<InstanceState> all, List<InstanceState> candidates, long now) {
         double local = sum(candidates, state -> state.local ? state.weight * state.share(now) : 0);
         double remote = sum(candidates, state -> state.local ? 0 : state.weight * state.share(now));

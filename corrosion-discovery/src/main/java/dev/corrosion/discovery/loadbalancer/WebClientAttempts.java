@@ -16,7 +16,7 @@ import org.springframework.web.reactive.function.client.ExchangeFunction;
 import org.springframework.web.reactive.function.client.WebClientRequestException;
 import reactor.core.publisher.Mono;
 
-/** Follows and moves the calls of {@code WebClient}. */
+/** Records the results of the calls of {@code WebClient}, and retries calls at another instance. */
 final class WebClientAttempts {
 
     private WebClientAttempts() {}
@@ -31,7 +31,10 @@ final class WebClientAttempts {
         };
     }
 
-    /** Spring Cloud's filter that retries exists only with retry settings, so its calls are just followed. */
+    /**
+     * Replaces the retrying filter of Spring Cloud. The application has configured its own retries then, so the
+     * replacement only records results.
+     */
     static Object createRetryable(BeanFactory beans) {
         return new RetryableLoadBalancerExchangeFilterFunction(
                 beans.getBean(LoadBalancerRetryPolicy.Factory.class),

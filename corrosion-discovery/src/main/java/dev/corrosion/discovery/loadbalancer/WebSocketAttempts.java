@@ -8,7 +8,10 @@ import org.springframework.web.reactive.socket.WebSocketSession;
 import org.springframework.web.reactive.socket.client.ReactorNettyWebSocketClient;
 import reactor.core.publisher.Mono;
 
-/** Follows and moves the handshakes of Gateway, whose filters see no failure, since it answers before it connects. */
+/**
+ * Records and retries the WebSocket handshakes of Gateway. Gateway answers its client before it connects to the
+ * instance, so no filter sees a failed connection.
+ */
 final class WebSocketAttempts extends ReactorNettyWebSocketClient {
 
     private final ReactorNettyWebSocketClient client;

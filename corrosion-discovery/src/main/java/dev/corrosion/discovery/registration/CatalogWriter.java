@@ -74,7 +74,10 @@ final class CatalogWriter {
     /** Rows by instance ID, until they are deleted. */
     private final Map<String, OwnedRow> rows = new ConcurrentHashMap<>();
 
-    /** Does not wait for an agent, since it may be stopped at the same time as this application. */
+    /**
+     * A client that fails at once if no agent answers. The agent may stop together with this application, and must not
+     * delay the shutdown.
+     */
     private final Corrosion impatient;
 
     /** Client of the agent; null if this application has its own node. */

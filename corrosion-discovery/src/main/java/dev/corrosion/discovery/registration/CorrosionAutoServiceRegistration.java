@@ -44,7 +44,10 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionAutoServiceRegistration.class);
 
-    /** As in an external servlet container, or in a test with a mock of the server. */
+    /**
+     * Status of a web application whose port is unknown, as in an external servlet container or in a test with a mock
+     * server.
+     */
     private static final HealthReport NO_PORT = new HealthReport(
             ServiceStatus.DOWN, "the port of this web application is unknown; set corrosion.discovery.port");
 
@@ -257,7 +260,10 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
                         && ClassUtils.resolveClassName(type, loader).isInstance(context));
     }
 
-    /** Marks the failure of an indicator, which all instances may share, so that the instance remains a last resort. */
+    /**
+     * Marks a failure that comes from a health indicator. A shared dependency can fail the indicators of all instances
+     * at once, so callers still use a marked instance as a last resort.
+     */
     private static HealthReport published(HealthReport report) {
         return report.status() == ServiceStatus.DOWN && !report.equals(HealthMonitor.NOT_LIVE)
                 ? new HealthReport(ServiceStatus.DOWN, CatalogTables.UNHEALTHY + report.detail())

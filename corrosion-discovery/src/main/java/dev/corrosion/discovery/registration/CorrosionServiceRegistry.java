@@ -31,12 +31,12 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 
 /**
- * {@link ServiceRegistry} that writes to the replicated table {@code services}. All operations are local writes,
- * durable when they return; they block while SQLite writes, but do not wait for other nodes.
+ * {@link ServiceRegistry} that writes to the replicated table {@code services}. An operation returns when the node has
+ * committed the write. By default, that is before the write is flushed to the disk or has reached other nodes.
  *
  * <p>Registrations last until they are deregistered or the registry is closed. If anyone else deletes or changes a row,
- * it is written again at once. With an agent, they also end with the connection to it, and are
- * written again after a new one.
+ * the registry writes the row again at once. An agent deletes the rows when its connection to this application ends,
+ * and the registry writes them again on the next connection.
  */
 public final class CorrosionServiceRegistry implements ServiceRegistry<CorrosionRegistration> {
 
@@ -128,7 +128,10 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         catalog = lookups;
     }
 
-    /** Joins a future, since Reactor refuses to block on some threads from which applications call. */
+    /**
+     * Waits until local lookups show a write. Applications may register from an event loop, where Reactor refuses
+     * {@code block()}, so this method joins a future.
+     */
     private void awaitLookups(CorrosionRegistration registration, WriteResult write, Duration patience) {
         LiveCatalog lookups = catalog;
         if (lookups != null && lookups.covers(registration.getNamespace())) {

@@ -36,13 +36,18 @@ final class OwnedRow {
     /** Rows with older keys are left to their agents and to the reaper. */
     private static final int MAX_FORMER_KEYS = 8;
 
-    /** Each further attempt needs another process that has written the row within the one before. */
+    /**
+     * An attempt fails only if another process writes the same row during that attempt, so a few attempts are enough.
+     */
     private static final int ATTEMPTS = 3;
 
     private final String instanceId;
     private volatile long registeredAt;
 
-    /** Keys whose rows this process has not deleted yet; they may not have reached its present agent. */
+    /**
+     * Earlier keys whose rows this process still has to delete. After a change of the agent, those rows may not have
+     * reached the new agent yet.
+     */
     private final List<String> formerKeys = new CopyOnWriteArrayList<>();
 
     private volatile String key;

@@ -14,7 +14,10 @@ final class RegistrationRestorer {
     private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(100);
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(2);
 
-    /** A pass reads the row of each instance and holds up registrations, of which each would cause another pass. */
+    /**
+     * Pause between passes, for each registered instance. Every registration triggers a pass, and a pass blocks
+     * registrations while it reads all rows. Without the pause, many registrations would take quadratic time.
+     */
     private static final Duration PAUSE_FOR_INSTANCE = Duration.ofMillis(4);
 
     private static final Logger log = LoggerFactory.getLogger(RegistrationRestorer.class);

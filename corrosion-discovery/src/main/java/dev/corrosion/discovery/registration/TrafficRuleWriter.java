@@ -70,7 +70,10 @@ public final class TrafficRuleWriter implements AutoCloseable {
     private final Disposable.Swap instanceUpdates = Disposables.swap();
     private final Disposable.Composite tasks = Disposables.composite(instanceUpdates);
 
-    /** Least delay of a repair, by which comparisons of a large catalogue take a small part of the time. */
+    /**
+     * Least delay of a repair. It is 20 times the duration of the last comparison, so that a large catalogue does not
+     * keep a core busy.
+     */
     private volatile long pauseMillis;
 
     private volatile int members = 1;
@@ -194,7 +197,10 @@ public final class TrafficRuleWriter implements AutoCloseable {
         rows.keySet().removeAll(absent);
     }
 
-    /** Without rules, a registration costs nothing here. */
+    /**
+     * Follows {@code services} and {@code checks} only while rules exist, so that registrations cause no work here
+     * otherwise.
+     */
     private void watch(boolean wanted) {
         if (wanted != watching) {
             watching = wanted;

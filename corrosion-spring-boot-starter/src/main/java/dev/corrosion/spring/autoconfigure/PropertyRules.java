@@ -9,8 +9,8 @@ import java.util.List;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Validates the configuration properties. The core performs these and further checks, but does not know the names of
- * the properties.
+ * Validates the configuration properties before a node is opened. The core checks its options too, for applications
+ * without Spring.
  */
 final class PropertyRules {
 

@@ -23,6 +23,16 @@
  * dev.corrosion.delivery.SharedDelivery} does the input and output. {@code DeliveryState} decides, as a state machine
  * without clocks and threads. Its parts are {@code Instances} (which rows are mine), {@code Backlog} (which are open),
  * {@code Calls} (which are being handled) and {@code Outbox} (what is still to be written).
+ *
+ * <p>There is no leader, and the instances coordinate only through replicated tables. Since open work is a difference
+ * between two tables, an instance that starts or takes over needs no position in a log. {@code SharedDelivery} reaches
+ * the node through {@code DeliveryNode}, so the same code runs in the simulation.
+ *
+ * <p>Rendezvous hashing assigns the rows. Each row belongs to the instance with the highest weight for its key, so only
+ * the rows of an instance that comes or goes move. Instances publish in {@code corrosion_listeners} whom they have
+ * accepted and which rows they are still handling. A new instance begins when all others have accepted it or have not
+ * answered for long. Members that are down do not count, so each side of a partition handles all rows. Delivery is
+ * therefore at least once.
  */
 @Internal
 @NullMarked
