@@ -90,7 +90,8 @@ final class Storm {
                             trafficPeak)
                     .forEach(world::watch);
             begin();
-            Phase calm = phase("calm", CALM);
+            // A short storm needs as many probes for its baseline, since their latency depends on the writer.
+            Phase calm = phase("calm", CALM.multipliedBy(divisor));
             runScript();
             Phase after = phase("after the storm", Duration.ofSeconds(100));
             Duration agreed = agree();
