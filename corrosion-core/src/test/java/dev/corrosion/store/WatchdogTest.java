@@ -1,6 +1,7 @@
 package dev.corrosion.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +65,8 @@ class WatchdogTest {
         watchdog.watch(late);
 
         assertThat(late.checked.await(2, TimeUnit.MINUTES)).isTrue();
+        // A check visits the tasks in any order, so the counting task may come after the late one.
+        await().until(() -> checks.get() > 0);
         assertThat(checks).hasValue(1);
     }
 
