@@ -5,6 +5,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.CopyOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +21,19 @@ public final class Directories {
     public static void move(Path file, Path target, CopyOption... options) throws IOException {
         Files.move(file, target, options);
         flushAbove(target);
+    }
+
+    /** Flushes a finished file and renames it, so that after a crash the target has its old content or all of the new. */
+    public static void replace(Path finished, Path target) throws IOException {
+        flushFile(finished);
+        move(finished, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** Flushes the content of a file. Not for an open database: closing the file drops the locks of this process. */
+    public static void flushFile(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
     }
 
     /** Flushes the directory that contains a file or directory. */
