@@ -95,7 +95,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.spring",
                             "dev.corrosion.http.AccessToken", // in deprecated signatures only
                             "dev.corrosion.spring.autoconfigure",
-                            "dev.corrosion.store.ConnectionExtension")),
+                            "dev.corrosion.store.sqlite.ConnectionExtension")),
             Map.entry(
                     "dns",
                     Set.of(
@@ -130,8 +130,8 @@ class ModuleDependenciesTests {
                             "dev.corrosion.crdt.PackedKey",
                             "dev.corrosion.crdt.TableOptions",
                             "dev.corrosion.crdt.replica.ParkedValues",
-                            "dev.corrosion.store.DatabaseLock",
-                            "dev.corrosion.store.SqlErrors")),
+                            "dev.corrosion.store.file.DatabaseLock",
+                            "dev.corrosion.store.sqlite.SqlErrors")),
             Map.entry(
                     "test",
                     Set.of(

@@ -1,7 +1,7 @@
 package dev.corrosion.broadcast;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.protocol.Message;
+import dev.corrosion.protocol.message.Message;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.corrosion.broadcast;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.protocol.Message;
-import dev.corrosion.protocol.VersionPart;
+import dev.corrosion.protocol.broadcast.VersionPart;
+import dev.corrosion.protocol.message.Message;
 import java.net.InetSocketAddress;
 
 /** Event handled by the state machine. */

@@ -1,7 +1,7 @@
 package dev.corrosion.broadcast;
 
-import dev.corrosion.protocol.Have;
-import dev.corrosion.protocol.VersionId;
+import dev.corrosion.protocol.broadcast.Have;
+import dev.corrosion.protocol.broadcast.VersionId;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.corrosion.broadcast;
 
-import dev.corrosion.protocol.VersionId;
-import dev.corrosion.protocol.VersionPart;
+import dev.corrosion.protocol.broadcast.VersionId;
+import dev.corrosion.protocol.broadcast.VersionPart;
 import org.jspecify.annotations.Nullable;
 
 /** A version to be sent, with its changes or only its number. Compared by identity. */

@@ -1,6 +1,6 @@
 package dev.corrosion.broadcast;
 
-import dev.corrosion.protocol.VersionId;
+import dev.corrosion.protocol.broadcast.VersionId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,8 +1,8 @@
 package dev.corrosion.broadcast;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.protocol.Rings;
-import dev.corrosion.protocol.StableHash;
+import dev.corrosion.protocol.membership.Rings;
+import dev.corrosion.protocol.membership.StableHash;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package dev.corrosion.broadcast;
 
-import dev.corrosion.protocol.Rings;
+import dev.corrosion.protocol.membership.Rings;
 import java.util.Arrays;
 
 /**

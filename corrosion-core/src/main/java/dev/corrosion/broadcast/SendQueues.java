@@ -1,13 +1,13 @@
 package dev.corrosion.broadcast;
 
 import dev.corrosion.broadcast.BroadcastEffect.Send;
-import dev.corrosion.protocol.Changes;
-import dev.corrosion.protocol.Have;
-import dev.corrosion.protocol.Message;
-import dev.corrosion.protocol.VersionHead;
-import dev.corrosion.protocol.VersionId;
-import dev.corrosion.protocol.VersionPart;
-import dev.corrosion.protocol.Want;
+import dev.corrosion.protocol.broadcast.Changes;
+import dev.corrosion.protocol.broadcast.Have;
+import dev.corrosion.protocol.broadcast.VersionHead;
+import dev.corrosion.protocol.broadcast.VersionId;
+import dev.corrosion.protocol.broadcast.VersionPart;
+import dev.corrosion.protocol.broadcast.Want;
+import dev.corrosion.protocol.message.Message;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

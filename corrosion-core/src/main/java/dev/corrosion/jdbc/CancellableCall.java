@@ -1,7 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.store.ConnectionInterrupter;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;

@@ -2,7 +2,7 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.sql.ValueClass;
-import dev.corrosion.store.Database;
+import dev.corrosion.store.sqlite.SizeLimits;
 import dev.corrosion.values.internal.Writers;
 import java.io.IOException;
 import java.io.InputStream;
@@ -177,7 +177,7 @@ final class JdbcParameters {
 
     private static byte[] read(InputStream stream, long length) throws SQLException {
         try {
-            byte[] bytes = stream.readNBytes((int) Math.min(length, Database.MAX_VALUE_BYTES + 1L));
+            byte[] bytes = stream.readNBytes((int) Math.min(length, SizeLimits.MAX_VALUE_BYTES + 1L));
             requireFits(bytes.length);
             return bytes;
         } catch (IOException e) {
@@ -202,9 +202,9 @@ final class JdbcParameters {
     }
 
     private static int requireFits(long length) throws SQLException {
-        if (length > Database.MAX_VALUE_BYTES) {
+        if (length > SizeLimits.MAX_VALUE_BYTES) {
             throw new SQLDataException(
-                    "a value is larger than " + Database.MAX_VALUE_BYTES + " bytes, the maximum that can be"
+                    "a value is larger than " + SizeLimits.MAX_VALUE_BYTES + " bytes, the maximum that can be"
                             + " replicated: store it elsewhere, or split it",
                     "22001");
         }

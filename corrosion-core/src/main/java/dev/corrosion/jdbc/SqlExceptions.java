@@ -2,8 +2,8 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.OverloadedException;
 import dev.corrosion.internal.access.RefusedException;
-import dev.corrosion.store.DatabaseClosedException;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.DatabaseClosedException;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.SQLIntegrityConstraintViolationException;

@@ -2,7 +2,7 @@ package dev.corrosion.ledger;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -2,10 +2,10 @@ package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.protocol.MemberRecord;
-import dev.corrosion.protocol.Rumor;
 import dev.corrosion.protocol.SwimCodec;
-import dev.corrosion.protocol.SwimPacket;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.membership.Rumor;
+import dev.corrosion.protocol.membership.SwimPacket;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.protocol.Rumor;
 import dev.corrosion.protocol.SwimCodec;
+import dev.corrosion.protocol.membership.Rumor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;

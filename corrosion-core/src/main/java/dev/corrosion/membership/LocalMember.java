@@ -2,8 +2,8 @@ package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.SwimCodec;
+import dev.corrosion.protocol.membership.MemberRecord;
 import java.net.InetSocketAddress;
 
 /** Record of this node, as sent to others. */

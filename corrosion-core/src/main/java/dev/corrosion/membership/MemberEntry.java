@@ -1,6 +1,6 @@
 package dev.corrosion.membership;
 
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 
 /** Entry of a member in the table, with its position in the {@link MemberEntryList} that contains it. */
 final class MemberEntry {

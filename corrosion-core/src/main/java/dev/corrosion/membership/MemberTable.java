@@ -3,7 +3,7 @@ package dev.corrosion.membership;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.MembershipOptions;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;

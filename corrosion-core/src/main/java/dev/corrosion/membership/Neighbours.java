@@ -2,8 +2,8 @@ package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.protocol.MemberRecord;
-import dev.corrosion.protocol.Rings;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.membership.Rings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

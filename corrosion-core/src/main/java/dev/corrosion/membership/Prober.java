@@ -2,11 +2,11 @@ package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.protocol.MemberRecord;
-import dev.corrosion.protocol.SwimPacket.Ack;
-import dev.corrosion.protocol.SwimPacket.Nack;
-import dev.corrosion.protocol.SwimPacket.Ping;
-import dev.corrosion.protocol.SwimPacket.PingRequest;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.membership.SwimPacket.Ack;
+import dev.corrosion.protocol.membership.SwimPacket.Nack;
+import dev.corrosion.protocol.membership.SwimPacket.Ping;
+import dev.corrosion.protocol.membership.SwimPacket.PingRequest;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package dev.corrosion.membership;
 
 import dev.corrosion.Member;
-import dev.corrosion.protocol.MemberRecord;
-import dev.corrosion.protocol.Rumor;
-import dev.corrosion.protocol.SwimPacket;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.membership.Rumor;
+import dev.corrosion.protocol.membership.SwimPacket;
 import org.jspecify.annotations.Nullable;
 
 /** Responds to statements about this node itself. */

@@ -1,7 +1,7 @@
 package dev.corrosion.membership;
 
-import dev.corrosion.protocol.MemberRecord;
-import dev.corrosion.protocol.Rumor;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.membership.Rumor;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package dev.corrosion.membership;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.membership.RegionSurvey.Seen;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

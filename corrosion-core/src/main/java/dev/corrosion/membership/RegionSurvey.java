@@ -1,6 +1,6 @@
 package dev.corrosion.membership;
 
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

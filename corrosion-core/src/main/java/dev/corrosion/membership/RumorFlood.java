@@ -2,9 +2,9 @@ package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.protocol.MemberRecord;
-import dev.corrosion.protocol.Rumor;
 import dev.corrosion.protocol.SwimCodec;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.membership.Rumor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

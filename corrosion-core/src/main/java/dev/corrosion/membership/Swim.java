@@ -1,14 +1,14 @@
 package dev.corrosion.membership;
 
 import dev.corrosion.MembershipOptions;
-import dev.corrosion.protocol.MemberRecord;
-import dev.corrosion.protocol.PushPull;
-import dev.corrosion.protocol.Rumor;
-import dev.corrosion.protocol.SwimPacket;
-import dev.corrosion.protocol.SwimPacket.Ack;
-import dev.corrosion.protocol.SwimPacket.Nack;
-import dev.corrosion.protocol.SwimPacket.Ping;
-import dev.corrosion.protocol.SwimPacket.PingRequest;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.membership.PushPull;
+import dev.corrosion.protocol.membership.Rumor;
+import dev.corrosion.protocol.membership.SwimPacket;
+import dev.corrosion.protocol.membership.SwimPacket.Ack;
+import dev.corrosion.protocol.membership.SwimPacket.Nack;
+import dev.corrosion.protocol.membership.SwimPacket.Ping;
+import dev.corrosion.protocol.membership.SwimPacket.PingRequest;
 import java.util.Collection;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -2,8 +2,8 @@ package dev.corrosion.membership;
 
 import dev.corrosion.Member;
 import dev.corrosion.MembershipOptions;
-import dev.corrosion.protocol.MemberRecord;
 import dev.corrosion.protocol.SwimCodec;
+import dev.corrosion.protocol.membership.MemberRecord;
 
 /**
  * Parameters of the failure detector, and how they scale with the size of the cluster. See docs/internals/membership.md.

@@ -1,9 +1,9 @@
 package dev.corrosion.membership;
 
-import dev.corrosion.protocol.MemberRecord;
-import dev.corrosion.protocol.Message;
-import dev.corrosion.protocol.PushPull;
-import dev.corrosion.protocol.SwimPacket;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.membership.PushPull;
+import dev.corrosion.protocol.membership.SwimPacket;
+import dev.corrosion.protocol.message.Message;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.protocol.MemberRecord;
-import dev.corrosion.protocol.PushPull;
-import dev.corrosion.protocol.SwimPacket;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.membership.PushPull;
+import dev.corrosion.protocol.membership.SwimPacket;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.corrosion.membership;
 
-import dev.corrosion.protocol.MemberRecord;
-import dev.corrosion.protocol.PushPull;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.membership.PushPull;
 import java.net.InetSocketAddress;
 import java.util.List;
 

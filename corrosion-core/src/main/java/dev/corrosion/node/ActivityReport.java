@@ -5,7 +5,7 @@ import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeActivity.Part;
 import dev.corrosion.NodeActivity.Queue;
 import dev.corrosion.SyncState;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.store.DatabaseLoad;
 import dev.corrosion.subscription.SubscriptionLoad;
 import java.io.IOException;

@@ -61,7 +61,7 @@ import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.verify.Verifier;
 import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.Database;
-import dev.corrosion.store.Statements;
+import dev.corrosion.store.sqlite.Statements;
 import dev.corrosion.subscription.Subscriptions;
 import dev.corrosion.transport.Transport;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import dev.corrosion.NodeStatus;
 import dev.corrosion.Operations;
 import dev.corrosion.TableStatus;
 import dev.corrosion.node.members.SeedResolver;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

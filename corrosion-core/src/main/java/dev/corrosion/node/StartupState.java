@@ -16,7 +16,7 @@ import dev.corrosion.node.replication.Applier;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.tombstones.TombstoneCollector;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.sql.PlainSql;

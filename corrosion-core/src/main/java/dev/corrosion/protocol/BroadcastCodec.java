@@ -1,6 +1,9 @@
 package dev.corrosion.protocol;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.protocol.broadcast.Have;
+import dev.corrosion.protocol.broadcast.VersionId;
+import dev.corrosion.protocol.broadcast.Want;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -3,6 +3,7 @@ package dev.corrosion.protocol;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.feature.Feature;
+import dev.corrosion.protocol.broadcast.VersionPart;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.corrosion.protocol;
 
+import dev.corrosion.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 

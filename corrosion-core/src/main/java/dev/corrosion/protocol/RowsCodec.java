@@ -2,6 +2,8 @@ package dev.corrosion.protocol;
 
 import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.replica.IncompleteRow;
+import dev.corrosion.protocol.sync.RowsConfirmed;
+import dev.corrosion.protocol.sync.RowsIncomplete;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;

@@ -4,6 +4,18 @@ import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.feature.Software;
 import dev.corrosion.ledger.VersionRange;
+import dev.corrosion.protocol.broadcast.AwaitVersion;
+import dev.corrosion.protocol.broadcast.Changes;
+import dev.corrosion.protocol.broadcast.EmptyVersions;
+import dev.corrosion.protocol.broadcast.Have;
+import dev.corrosion.protocol.broadcast.VersionHead;
+import dev.corrosion.protocol.broadcast.VersionHeld;
+import dev.corrosion.protocol.broadcast.Want;
+import dev.corrosion.protocol.membership.PushPull;
+import dev.corrosion.protocol.membership.SwimPacket;
+import dev.corrosion.protocol.message.ClockReading;
+import dev.corrosion.protocol.message.Message;
+import dev.corrosion.protocol.sync.SyncMessage;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -85,6 +97,9 @@ public final class Wire {
         } else if (message instanceof Want want) {
             out.type(MessageType.WANT);
             BroadcastCodec.write(out, want.versions());
+        } else {
+            throw new IllegalArgumentException(
+                    "no encoding for " + message.getClass().getName());
         }
         return out.toPayload();
     }

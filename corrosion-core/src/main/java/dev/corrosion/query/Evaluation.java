@@ -8,7 +8,7 @@ import dev.corrosion.query.plan.KeyedPlan;
 import dev.corrosion.query.plan.Plan;
 import dev.corrosion.query.plan.QueryAnalysis;
 import dev.corrosion.query.plan.RerunPlan;
-import dev.corrosion.store.ResultBytes;
+import dev.corrosion.store.sqlite.ResultBytes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

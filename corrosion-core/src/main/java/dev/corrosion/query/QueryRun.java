@@ -4,7 +4,7 @@ import dev.corrosion.memory.Heap;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.SqlValues;
-import dev.corrosion.store.ResultBytes;
+import dev.corrosion.store.sqlite.ResultBytes;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

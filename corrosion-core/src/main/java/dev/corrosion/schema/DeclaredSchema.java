@@ -6,7 +6,7 @@ import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

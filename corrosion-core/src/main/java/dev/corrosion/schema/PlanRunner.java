@@ -18,7 +18,7 @@ import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

@@ -3,7 +3,7 @@ package dev.corrosion.schema;
 import dev.corrosion.SchemaException;
 import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.sql.SqlToken;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 

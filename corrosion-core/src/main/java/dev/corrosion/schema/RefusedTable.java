@@ -5,7 +5,7 @@ import static dev.corrosion.sql.SqlNames.quote;
 import dev.corrosion.schema.TableBody.Definition;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

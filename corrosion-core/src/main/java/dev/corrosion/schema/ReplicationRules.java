@@ -9,7 +9,7 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.UnicodeText;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

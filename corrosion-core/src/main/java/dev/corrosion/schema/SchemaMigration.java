@@ -9,7 +9,7 @@ import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.sql.InsertStatement;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -5,7 +5,7 @@ import dev.corrosion.SchemaException;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

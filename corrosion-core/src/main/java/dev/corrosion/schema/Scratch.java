@@ -4,7 +4,7 @@ import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

@@ -6,7 +6,7 @@ import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -1,5 +1,9 @@
 package dev.corrosion.store;
 
+import dev.corrosion.store.file.FileGuard;
+import dev.corrosion.store.sqlite.ConnectionFactory;
+import dev.corrosion.store.sqlite.SizeLimits;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,9 +21,6 @@ import org.slf4j.LoggerFactory;
  * this class creates one. Writer thread only, between transactions.
  */
 final class Checkpointer {
-
-    /** Size to which the WAL is truncated when it restarts, and its growth between two checkpoints. */
-    static final long STEP_BYTES = 8L << 20;
 
     /**
      * Growth beyond the truncated size at which a checkpoint is due. It is small, so that nearly all commits overwrite
@@ -108,7 +109,7 @@ final class Checkpointer {
             return;
         }
         copies.cancel();
-        due = bytes + STEP_BYTES;
+        due = bytes + SizeLimits.WAL_STEP_BYTES;
         try {
             checkpoint("PASSIVE");
             if (bytes >= STOP_BYTES) {
@@ -137,7 +138,9 @@ final class Checkpointer {
     }
 
     private static long nextAfter(long bytes) {
-        return bytes <= STEP_BYTES ? STEP_BYTES + MARGIN_BYTES : bytes + STEP_BYTES;
+        return bytes <= SizeLimits.WAL_STEP_BYTES
+                ? SizeLimits.WAL_STEP_BYTES + MARGIN_BYTES
+                : bytes + SizeLimits.WAL_STEP_BYTES;
     }
 
     /**

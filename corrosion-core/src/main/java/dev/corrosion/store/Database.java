@@ -2,6 +2,11 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
+import dev.corrosion.store.sqlite.ConnectionFactory;
+import dev.corrosion.store.sqlite.CopyProgress;
+import dev.corrosion.store.sqlite.DamageSigns;
+import dev.corrosion.store.sqlite.DatabaseBackup;
+import dev.corrosion.store.sqlite.DatabaseClosedException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,15 +16,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** SQLite database with one writer and any number of readers. Thread-safe, unless stated otherwise. */
 public interface Database extends AutoCloseable {
-    /** Maximum size of a replicated value together with the primary key of its row: both must fit into one message. */
-    int MAX_VALUE_BYTES = 8 * 1024 * 1024;
-
-    /** Maximum size of the data around a value where it is stored for sending: names, numbers and preceding changes. */
-    int ENVELOPE_BYTES = 1024 * 1024;
-
-    /** Maximum size of a value, and of a row, on the writer connection. */
-    int MAX_ROW_BYTES = MAX_VALUE_BYTES + ENVELOPE_BYTES;
-
     /**
      * Opens the file, or creates it and its directories, and lets the setup prepare the writer connection.
      *

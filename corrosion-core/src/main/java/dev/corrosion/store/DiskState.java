@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

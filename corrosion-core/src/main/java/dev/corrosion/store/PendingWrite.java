@@ -2,6 +2,7 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
+import dev.corrosion.store.sqlite.DatabaseClosedException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

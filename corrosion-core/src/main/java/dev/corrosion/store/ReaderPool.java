@@ -2,6 +2,11 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
+import dev.corrosion.store.file.FileGuard;
+import dev.corrosion.store.sqlite.ConnectionFactory;
+import dev.corrosion.store.sqlite.DatabaseClosedException;
+import dev.corrosion.store.sqlite.PreparedStatements;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

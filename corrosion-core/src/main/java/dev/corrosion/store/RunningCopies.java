@@ -1,6 +1,7 @@
 package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.store.sqlite.CopyProgress;
 import java.sql.Connection;
 import java.sql.SQLException;
 

@@ -3,6 +3,15 @@ package dev.corrosion.store;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Synchronous;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.store.file.DatabaseLock;
+import dev.corrosion.store.file.FileGuard;
+import dev.corrosion.store.file.FileLostException;
+import dev.corrosion.store.sqlite.ConnectionFactory;
+import dev.corrosion.store.sqlite.CopyProgress;
+import dev.corrosion.store.sqlite.DamageSigns;
+import dev.corrosion.store.sqlite.DatabaseBackup;
+import dev.corrosion.store.sqlite.SqlErrors;
+import dev.corrosion.store.sqlite.SqliteVersion;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -12,7 +21,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
@@ -78,7 +86,7 @@ final class SqliteDatabase implements Database {
     }
 
     static SqliteDatabase open(Path file, DatabaseOptions options, ConnectionSetup setup, GroupCommit.Limits limits) {
-        Path real = resolve(file.toAbsolutePath().normalize());
+        Path real = DatabaseLock.realPath(file);
         if (real.toString().indexOf('?') >= 0) {
             throw new CorrosionException("the path of the database must not contain '?': " + real
                     + ". Change corrosion.node.data-directory");
@@ -131,32 +139,6 @@ final class SqliteDatabase implements Database {
             // closes all, the lock last
         } catch (SQLException | IOException e) {
             log.warn("Failed to close a database that could not be opened: {}", e.toString());
-        }
-    }
-
-    /**
-     * Returns the path of the file without symbolic links: SQLite places the WAL there, and a second node on the same
-     * file is detected by it. Creates the directories.
-     */
-    static Path resolve(Path file) {
-        Path directory = Objects.requireNonNullElse(file.getParent(), file);
-        try {
-            if (!Files.isDirectory(directory)) { // createDirectories() of Java 17 rejects a link to a directory
-                Files.createDirectories(directory);
-            }
-            if (Files.exists(file)) {
-                return file.toRealPath();
-            }
-            if (Files.isSymbolicLink(file)) {
-                throw new CorrosionException("the database " + file + " is a symbolic link to a missing file;"
-                        + " create that file, empty, or remove the link");
-            }
-            return directory.toRealPath().resolve(file.getFileName());
-        } catch (IOException e) {
-            throw new CorrosionException(
-                    "cannot find or create the directory of the database " + file + ": " + e
-                            + ". Set corrosion.node.data-directory to a directory that this user may write",
-                    e);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.sqlite.SQLiteCommitListener;

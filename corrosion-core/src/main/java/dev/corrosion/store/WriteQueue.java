@@ -1,6 +1,7 @@
 package dev.corrosion.store;
 
 import dev.corrosion.OverloadedException;
+import dev.corrosion.store.sqlite.DatabaseClosedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,6 +1,11 @@
 package dev.corrosion.store;
 
 import dev.corrosion.internal.Threads;
+import dev.corrosion.store.file.FileGuard;
+import dev.corrosion.store.file.FileLostException;
+import dev.corrosion.store.sqlite.DamageSigns;
+import dev.corrosion.store.sqlite.DatabaseClosedException;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

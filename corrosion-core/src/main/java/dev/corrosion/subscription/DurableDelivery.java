@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Delivers a durable query: each step is written to the journal and on disk before subscribers receive it. They are
  * called on the journal thread. Calls must be sequential, but may come from any thread.
  */
-final class DurableDelivery implements Delivery {
+final class DurableDelivery implements ResultDelivery {
 
     /** Rows of the first result written at a time. */
     private static final int PART = 2000;

@@ -2,7 +2,7 @@ package dev.corrosion.subscription;
 
 import dev.corrosion.Row;
 import dev.corrosion.SubscriptionEvent.RowChange;
-import dev.corrosion.store.ResultBytes;
+import dev.corrosion.store.sqlite.ResultBytes;
 
 /** Approximate heap sizes. */
 final class HeapSizes {

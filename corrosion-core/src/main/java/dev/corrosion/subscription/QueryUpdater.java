@@ -7,7 +7,7 @@ import dev.corrosion.query.QueryRouter;
 import dev.corrosion.query.RoutedChanges;
 import dev.corrosion.query.WrittenRow;
 import dev.corrosion.query.plan.ReadSet;
-import dev.corrosion.store.DatabaseClosedException;
+import dev.corrosion.store.sqlite.DatabaseClosedException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

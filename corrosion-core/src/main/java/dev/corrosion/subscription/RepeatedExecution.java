@@ -2,7 +2,7 @@ package dev.corrosion.subscription;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.query.ChangedRows;
-import dev.corrosion.store.DatabaseClosedException;
+import dev.corrosion.store.sqlite.DatabaseClosedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -41,7 +41,7 @@ final class SharedQuery {
     private final Statement statement;
     private final Evaluation evaluation;
 
-    private final Delivery delivery;
+    private final ResultDelivery delivery;
     private final KeptChanges kept;
     private final SubscriptionMeter meter;
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
@@ -86,7 +86,7 @@ final class SharedQuery {
             QueryIdentity identity,
             Statement statement,
             Evaluation evaluation,
-            Delivery delivery,
+            ResultDelivery delivery,
             KeptChanges kept,
             SubscriptionMeter meter,
             long now) {

@@ -22,7 +22,7 @@ import dev.corrosion.query.QueryEngine;
 import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.Database;
-import dev.corrosion.store.Statements;
+import dev.corrosion.store.sqlite.Statements;
 import dev.corrosion.subscription.journal.Journal;
 import dev.corrosion.subscription.journal.JournalHolder;
 import dev.corrosion.subscription.journal.JournalQueue;
@@ -393,13 +393,13 @@ public final class Subscriptions implements AutoCloseable {
     }
 
     private SharedQuery make(QueryIdentity identity, Statement statement, Evaluation evaluation) {
-        Delivery delivery = identity.durable()
+        ResultDelivery delivery = identity.durable()
                 ? new DurableDelivery(
                         journals.current(),
                         identity,
                         Statement.of(statement.sql(), evaluation.parameters().toArray()),
                         evaluation.analysis().columns())
-                : Delivery.IMMEDIATE;
+                : ResultDelivery.IMMEDIATE;
         return new SharedQuery(
                 ids.get(),
                 identity,

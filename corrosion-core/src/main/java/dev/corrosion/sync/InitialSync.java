@@ -2,7 +2,7 @@ package dev.corrosion.sync;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
-import dev.corrosion.protocol.SyncPhase;
+import dev.corrosion.protocol.sync.SyncPhase;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

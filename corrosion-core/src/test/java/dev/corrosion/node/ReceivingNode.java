@@ -15,7 +15,7 @@ import dev.corrosion.node.replication.PriorityTables;
 import dev.corrosion.node.replication.ReceivedVersions;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.VirtualEventLoop;
-import dev.corrosion.protocol.Message;
+import dev.corrosion.protocol.message.Message;
 import dev.corrosion.store.Database;
 import java.time.Clock;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.corrosion.node;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.NodeStatus;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 

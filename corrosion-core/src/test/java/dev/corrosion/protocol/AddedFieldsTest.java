@@ -8,6 +8,8 @@ import dev.corrosion.Member;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.feature.Software;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.membership.PushPull;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Arrays;

@@ -2,6 +2,7 @@ package dev.corrosion.protocol;
 
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
+import dev.corrosion.protocol.message.Message;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

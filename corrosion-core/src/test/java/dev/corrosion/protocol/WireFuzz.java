@@ -2,6 +2,7 @@ package dev.corrosion.protocol;
 
 import dev.corrosion.feature.Software;
 import dev.corrosion.fuzz.Budget;
+import dev.corrosion.protocol.message.Message;
 import java.util.Arrays;
 
 /** Decodes arbitrary bytes as a message. */

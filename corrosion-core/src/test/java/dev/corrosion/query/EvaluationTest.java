@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.Row;
 import dev.corrosion.SubscriptionEvent;
-import dev.corrosion.store.Statements;
+import dev.corrosion.store.sqlite.Statements;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

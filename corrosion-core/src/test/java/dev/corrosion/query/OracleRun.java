@@ -7,7 +7,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Row;
 import dev.corrosion.query.OracleQueries.OracleQuery;
 import dev.corrosion.sql.SqlValues;
-import dev.corrosion.store.Statements;
+import dev.corrosion.store.sqlite.Statements;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;

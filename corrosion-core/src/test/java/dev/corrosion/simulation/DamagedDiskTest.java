@@ -8,7 +8,7 @@ import dev.corrosion.SyncState;
 import dev.corrosion.internal.RenewableIdentity;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.DiskDamage;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

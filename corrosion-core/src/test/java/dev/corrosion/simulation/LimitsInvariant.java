@@ -1,9 +1,9 @@
 package dev.corrosion.simulation;
 
-import dev.corrosion.protocol.Changes;
-import dev.corrosion.protocol.VersionId;
-import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.protocol.Wire;
+import dev.corrosion.protocol.broadcast.Changes;
+import dev.corrosion.protocol.broadcast.VersionId;
+import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
 import java.util.HashMap;

@@ -2,10 +2,10 @@ package dev.corrosion.simulation;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
-import dev.corrosion.protocol.Changes;
-import dev.corrosion.protocol.Message;
-import dev.corrosion.protocol.VersionPart;
 import dev.corrosion.protocol.Wire;
+import dev.corrosion.protocol.broadcast.Changes;
+import dev.corrosion.protocol.broadcast.VersionPart;
+import dev.corrosion.protocol.message.Message;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

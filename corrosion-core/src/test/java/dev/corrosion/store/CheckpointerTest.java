@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Statement;
+import dev.corrosion.store.sqlite.SizeLimits;
+import dev.corrosion.store.sqlite.Statements;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -56,7 +58,7 @@ class CheckpointerTest {
 
     @Test
     void walStaysSmallWithoutReads() throws IOException {
-        assertThat(write(40)).isLessThan(Checkpointer.STEP_BYTES + Checkpointer.MARGIN_BYTES + 2 * TRANSACTION_BYTES);
+        assertThat(write(40)).isLessThan(SizeLimits.WAL_STEP_BYTES + Checkpointer.MARGIN_BYTES + 2 * TRANSACTION_BYTES);
     }
 
     @Test
@@ -105,7 +107,7 @@ class CheckpointerTest {
 
         assertThat(readers).allSatisfy(CompletableFuture::join);
         assertThat(reads.get()).isGreaterThan(50);
-        assertThat(largest).isLessThan(Checkpointer.STOP_BYTES + 2 * Checkpointer.STEP_BYTES);
+        assertThat(largest).isLessThan(Checkpointer.STOP_BYTES + 2 * SizeLimits.WAL_STEP_BYTES);
     }
 
     @Tag("long")
@@ -127,7 +129,7 @@ class CheckpointerTest {
         assertThatThrownBy(read::join)
                 .hasCauseInstanceOf(DeadlineException.class)
                 .hasMessageContaining("kept the WAL from being emptied");
-        assertThat(largest).isLessThan(Checkpointer.STOP_BYTES + 2 * Checkpointer.STEP_BYTES);
+        assertThat(largest).isLessThan(Checkpointer.STOP_BYTES + 2 * SizeLimits.WAL_STEP_BYTES);
         assertThat(write(1)).isLessThan(Checkpointer.STOP_BYTES);
     }
 

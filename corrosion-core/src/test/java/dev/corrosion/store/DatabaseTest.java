@@ -9,6 +9,9 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
+import dev.corrosion.store.sqlite.DatabaseClosedException;
+import dev.corrosion.store.sqlite.SizeLimits;
+import dev.corrosion.store.sqlite.Statements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -280,7 +283,7 @@ class DatabaseTest {
         try (Database database = open()) {
             assertThatThrownBy(() -> database.write(
                                     c -> UserWrite.execute(c, Statement.of("INSERT INTO t VALUES (?)", (Object)
-                                            new byte[Database.MAX_ROW_BYTES + 1])))
+                                            new byte[SizeLimits.MAX_ROW_BYTES + 1])))
                             .join())
                     .hasMessageContaining("too big");
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.OverloadedException;
 import dev.corrosion.Statement;
+import dev.corrosion.store.sqlite.Statements;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,6 +3,9 @@ package dev.corrosion.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.store.sqlite.CopyProgress;
+import dev.corrosion.store.sqlite.DatabaseBackup;
+import dev.corrosion.store.sqlite.SizeLimits;
 import java.nio.file.Path;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -81,7 +84,7 @@ class RunningCopiesTest {
 
         write(2); // the WAL restarts
         write(3);
-        assertThat(database.load().walBytes()).isLessThanOrEqualTo(2 * Checkpointer.STEP_BYTES);
+        assertThat(database.load().walBytes()).isLessThanOrEqualTo(2 * SizeLimits.WAL_STEP_BYTES);
         assertThat(database.writerFailure()).isEmpty();
         assertThat(DatabaseBackup.verify(directory.resolve("copy.db"), CopyProgress.NONE))
                 .isEmpty();

@@ -3,6 +3,10 @@ package dev.corrosion.store;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.store.sqlite.CopyProgress;
+import dev.corrosion.store.sqlite.DatabaseBackup;
+import dev.corrosion.store.sqlite.SqlErrors;
+import dev.corrosion.store.sqlite.Statements;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,15 +18,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Database with a table {@code t (a PRIMARY KEY)}, which records events and whose writer thread can be blocked. */
-final class TestDatabase implements AutoCloseable, ConnectionSetup {
+public final class TestDatabase implements AutoCloseable, ConnectionSetup {
 
     /** Tasks that wait together share a transaction, however long the machine keeps the writer thread waiting. */
     static final GroupCommit.Limits NO_LIMITS = new GroupCommit.Limits(Watchdog.NEVER, Watchdog.NEVER);
 
-    final List<String> events = Collections.synchronizedList(new ArrayList<>());
-    final Database database;
+    public final List<String> events = Collections.synchronizedList(new ArrayList<>());
+    public final Database database;
 
-    TestDatabase(Path file) {
+    public TestDatabase(Path file) {
         this(file, DatabaseOptions.DEFAULTS);
     }
 
@@ -58,14 +62,14 @@ final class TestDatabase implements AutoCloseable, ConnectionSetup {
         events.add("undone");
     }
 
-    static long run(Connection connection, String sql) throws SQLException {
+    public static long run(Connection connection, String sql) throws SQLException {
         try (java.sql.Statement statement = connection.createStatement()) {
             return statement.executeUpdate(sql);
         }
     }
 
     /** Returns a task that inserts this value, and records its run and its notification after the COMMIT. */
-    WriteTask<Integer> insert(int value) {
+    public WriteTask<Integer> insert(int value) {
         return new WriteTask<>() {
             @Override
             public Integer run(Connection connection) throws SQLException {
@@ -125,7 +129,7 @@ final class TestDatabase implements AutoCloseable, ConnectionSetup {
     }
 
     /** Returns the damage that SQLite finds in the file; empty if there is none. */
-    List<String> damage() {
+    public List<String> damage() {
         try {
             return database.read(DatabaseBackup::quickCheck);
         } catch (CorrosionException e) {
@@ -136,7 +140,7 @@ final class TestDatabase implements AutoCloseable, ConnectionSetup {
         }
     }
 
-    List<Object> values() {
+    public List<Object> values() {
         List<Row> rows = database.read(c -> Statements.query(c, Statement.of("SELECT a FROM t ORDER BY a")));
         return rows.stream().map(row -> row.get(0)).toList();
     }
@@ -147,7 +151,7 @@ final class TestDatabase implements AutoCloseable, ConnectionSetup {
     }
 
     /** Copies a database file through a connection of its own. */
-    static void copyFile(Path database, Path target) throws SQLException {
+    public static void copyFile(Path database, Path target) throws SQLException {
         try (Connection connection = DatabaseBackup.openForCopy(database)) {
             DatabaseBackup.copy(connection, target, CopyProgress.NONE, 0);
         }

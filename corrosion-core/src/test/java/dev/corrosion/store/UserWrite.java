@@ -1,6 +1,8 @@
 package dev.corrosion.store;
 
 import dev.corrosion.Statement;
+import dev.corrosion.store.sqlite.PreparedStatements;
+import dev.corrosion.store.sqlite.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.OverloadedException;
+import dev.corrosion.store.sqlite.DatabaseClosedException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
-import dev.corrosion.protocol.SyncPhase;
+import dev.corrosion.protocol.sync.SyncPhase;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;

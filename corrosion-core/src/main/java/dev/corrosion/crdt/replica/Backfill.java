@@ -5,8 +5,8 @@ import dev.corrosion.crdt.Sql;
 import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.store.Database;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SizeLimits;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.stream.Collectors;
@@ -43,10 +43,10 @@ final class Backfill {
         String bytes = Stream.concat(table.key().stream(), table.columns().stream())
                 .map(column -> "coalesce(octet_length(" + SqlNames.quote(column) + "), 0)")
                 .collect(Collectors.joining(" + "));
-        if (exists(connection, "SELECT 1" + from + " WHERE " + bytes + " > " + Database.MAX_VALUE_BYTES)) {
+        if (exists(connection, "SELECT 1" + from + " WHERE " + bytes + " > " + SizeLimits.MAX_VALUE_BYTES)) {
             throw new UnfitRowsException("the table " + table.name()
                     + " cannot be replicated: it has a row larger"
-                    + " than " + Database.MAX_VALUE_BYTES + " bytes, which no message can carry: store large"
+                    + " than " + SizeLimits.MAX_VALUE_BYTES + " bytes, which no message can carry: store large"
                     + " values elsewhere, or split them");
         }
         ClockTables clock = new ClockTables(table);

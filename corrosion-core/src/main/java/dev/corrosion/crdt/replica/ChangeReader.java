@@ -4,7 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.ReplicatedTable;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.store.FileCheck;
+import dev.corrosion.store.file.FileCheck;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

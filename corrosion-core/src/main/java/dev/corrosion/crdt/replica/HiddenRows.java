@@ -4,7 +4,7 @@ import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.HiddenTable;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

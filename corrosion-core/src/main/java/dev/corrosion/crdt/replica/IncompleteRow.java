@@ -2,7 +2,7 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.RowKey;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.SQLException;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.sql.UnicodeText;
-import dev.corrosion.store.Database;
+import dev.corrosion.store.sqlite.SizeLimits;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -34,7 +34,7 @@ final class LocalWrites {
      * Largest row that may be written. A change is sent in one piece, so its value and the key of its row must fit into
      * a message; the rest is reserved for what SQLite itself adds to a row.
      */
-    private static final int MAX_ROW_BYTES = Database.MAX_VALUE_BYTES + (64 << 10);
+    private static final int MAX_ROW_BYTES = SizeLimits.MAX_VALUE_BYTES + (64 << 10);
 
     /** SQL function that is true, and lets the further writes of its transaction count as old ones (W5). */
     private static final String BACKDATE = "corrosion_backdate";
@@ -91,7 +91,7 @@ final class LocalWrites {
 
     void end() {
         if (active) {
-            limit(Database.MAX_ROW_BYTES);
+            limit(SizeLimits.MAX_ROW_BYTES);
         }
         active = false;
         merging = false;

@@ -4,7 +4,7 @@ import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.MergeResult;
 import dev.corrosion.crdt.ReplicatedTable;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Collection;

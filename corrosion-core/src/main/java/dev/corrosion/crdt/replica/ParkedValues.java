@@ -10,7 +10,7 @@ import dev.corrosion.crdt.ValueOrder;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -5,7 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.ConnectionSetup;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -5,7 +5,7 @@ import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.sql.SqlValues;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.WriteException;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.SQLException;
 import java.util.Set;
 import java.util.TreeSet;

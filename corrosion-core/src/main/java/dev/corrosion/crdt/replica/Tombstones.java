@@ -8,7 +8,7 @@ import dev.corrosion.ledger.ExpiredEntries;
 import dev.corrosion.ledger.Heads;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.crdt.ReplicatedTable;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;

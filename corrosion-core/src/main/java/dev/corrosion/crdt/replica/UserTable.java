@@ -4,7 +4,7 @@ import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.Sql;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.corrosion.crdt.replica;
 
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

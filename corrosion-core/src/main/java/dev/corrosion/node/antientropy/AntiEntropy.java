@@ -15,7 +15,7 @@ import dev.corrosion.node.snapshot.SnapshotClient;
 import dev.corrosion.node.snapshot.SnapshotFiles;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.node.tombstones.TombstoneCollector;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.subscription.Subscriptions;
 import dev.corrosion.transport.Peer;
 import java.util.Map;

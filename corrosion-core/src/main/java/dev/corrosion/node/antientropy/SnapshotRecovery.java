@@ -11,7 +11,7 @@ import dev.corrosion.node.snapshot.LocalChangesTransfer;
 import dev.corrosion.node.snapshot.SnapshotInstall;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.schema.ClusterTables;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.subscription.Subscriptions;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.corrosion.node.damage;
 
-import dev.corrosion.store.FileCheck;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.file.FileCheck;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import dev.corrosion.Member;
 import dev.corrosion.internal.AddressText;
 import dev.corrosion.node.runtime.ActiveWarnings;
 import dev.corrosion.node.runtime.EventLoop;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.node.runtime.ActiveWarnings;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package dev.corrosion.node.members;
 
-import dev.corrosion.protocol.MemberRecord;
-import dev.corrosion.protocol.PushPull;
-import dev.corrosion.protocol.Rumor;
-import dev.corrosion.protocol.SwimPacket;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.membership.PushPull;
+import dev.corrosion.protocol.membership.Rumor;
+import dev.corrosion.protocol.membership.SwimPacket;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.stream.Stream;

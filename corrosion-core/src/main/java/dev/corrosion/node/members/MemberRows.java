@@ -3,7 +3,7 @@ package dev.corrosion.node.members;
 import dev.corrosion.ActorId;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.sql.MemberQueries;
 import java.util.List;
 import java.util.Map;

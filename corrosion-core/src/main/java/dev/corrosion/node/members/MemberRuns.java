@@ -1,11 +1,11 @@
 package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.protocol.MemberRecord;
-import dev.corrosion.protocol.Message;
-import dev.corrosion.protocol.PushPull;
-import dev.corrosion.protocol.Rumor;
-import dev.corrosion.protocol.SwimPacket;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.membership.PushPull;
+import dev.corrosion.protocol.membership.Rumor;
+import dev.corrosion.protocol.membership.SwimPacket;
+import dev.corrosion.protocol.message.Message;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;

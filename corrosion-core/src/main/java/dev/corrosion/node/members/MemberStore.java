@@ -2,7 +2,7 @@ package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.schema.ProvidedViews;
 import dev.corrosion.sql.PlainSql;
 import java.net.InetAddress;

@@ -2,11 +2,11 @@ package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.node.runtime.EventLoop;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.Database;
-import dev.corrosion.store.Statements;
 import dev.corrosion.store.WriteTask;
+import dev.corrosion.store.sqlite.Statements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

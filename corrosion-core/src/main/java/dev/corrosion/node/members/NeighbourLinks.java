@@ -8,7 +8,7 @@ import dev.corrosion.broadcast.Routes;
 import dev.corrosion.broadcast.Topology;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.Neighbourhood;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import dev.corrosion.Member;
 import dev.corrosion.internal.HostAndPort;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.Threads;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.sync.SyncStateMachine.Others;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

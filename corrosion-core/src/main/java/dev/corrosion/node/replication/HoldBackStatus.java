@@ -5,7 +5,7 @@ import dev.corrosion.NodeActivity;
 import dev.corrosion.crdt.replica.IncompleteRows;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.runtime.RateLimitedLog;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.sync.VersionSets;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -3,9 +3,9 @@ package dev.corrosion.node.replication;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.replica.IncompleteRows;
 import dev.corrosion.ledger.VersionRange;
-import dev.corrosion.protocol.Changes;
-import dev.corrosion.protocol.EmptyVersions;
-import dev.corrosion.protocol.VersionPart;
+import dev.corrosion.protocol.broadcast.Changes;
+import dev.corrosion.protocol.broadcast.EmptyVersions;
+import dev.corrosion.protocol.broadcast.VersionPart;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

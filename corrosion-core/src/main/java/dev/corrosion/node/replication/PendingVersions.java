@@ -3,7 +3,7 @@ package dev.corrosion.node.replication;
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.ledger.VersionRange;
-import dev.corrosion.protocol.Changes;
+import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.sync.VersionSets;
 import java.util.ArrayList;
 import java.util.Collection;

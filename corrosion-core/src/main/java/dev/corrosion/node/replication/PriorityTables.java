@@ -2,7 +2,7 @@ package dev.corrosion.node.replication;
 
 import dev.corrosion.Statement;
 import dev.corrosion.crdt.Change;
-import dev.corrosion.protocol.VersionPart;
+import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.sql.SqlNames;
 import java.util.List;
 import java.util.Set;

@@ -2,7 +2,7 @@ package dev.corrosion.node.replication;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.Horizon;
-import dev.corrosion.protocol.Message;
+import dev.corrosion.protocol.message.Message;
 import org.jspecify.annotations.Nullable;
 
 /**

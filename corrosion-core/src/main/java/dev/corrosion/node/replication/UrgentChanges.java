@@ -1,8 +1,8 @@
 package dev.corrosion.node.replication;
 
 import dev.corrosion.crdt.Change;
-import dev.corrosion.protocol.Changes;
-import dev.corrosion.protocol.VersionPart;
+import dev.corrosion.protocol.broadcast.Changes;
+import dev.corrosion.protocol.broadcast.VersionPart;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 

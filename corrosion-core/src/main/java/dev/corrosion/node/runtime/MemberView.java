@@ -2,7 +2,7 @@ package dev.corrosion.node.runtime;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.sync.SyncStateMachine;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package dev.corrosion.node.runtime;
 
 import dev.corrosion.feature.Payload;
-import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.ProtocolException;
 import dev.corrosion.protocol.Wire;
+import dev.corrosion.protocol.message.Message;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;

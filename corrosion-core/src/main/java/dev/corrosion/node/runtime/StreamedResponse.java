@@ -1,7 +1,7 @@
 package dev.corrosion.node.runtime;
 
-import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.Wire;
+import dev.corrosion.protocol.message.Message;
 import dev.corrosion.transport.ExchangeResponder;
 import java.time.Duration;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.TextFile;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.OpeningException.Reason;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.transport.identity.Revocations;
 import java.io.IOException;
 import java.nio.file.Files;

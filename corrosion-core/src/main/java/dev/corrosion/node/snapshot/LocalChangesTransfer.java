@@ -16,7 +16,7 @@ import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.corrosion.node.snapshot;
 
-import dev.corrosion.store.CopyProgress;
+import dev.corrosion.store.sqlite.CopyProgress;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -15,7 +15,7 @@ import dev.corrosion.schema.KeptTables;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.store.DatabaseBackup;
+import dev.corrosion.store.sqlite.DatabaseBackup;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -2,11 +2,11 @@ package dev.corrosion.node.snapshot;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.FileMode;
-import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.ProtocolException;
-import dev.corrosion.protocol.SnapshotChunk;
-import dev.corrosion.protocol.SnapshotHeader;
-import dev.corrosion.protocol.SnapshotRequest;
+import dev.corrosion.protocol.message.Message;
+import dev.corrosion.protocol.sync.SnapshotChunk;
+import dev.corrosion.protocol.sync.SnapshotHeader;
+import dev.corrosion.protocol.sync.SnapshotRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -5,7 +5,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.store.Statements;
+import dev.corrosion.store.sqlite.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -11,7 +11,7 @@ import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.node.time.ClockSkew.Offset;
 import dev.corrosion.node.time.ExpiringTable.Survey;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.sync.VersionSets;
 import java.time.Duration;
 import java.util.ArrayList;

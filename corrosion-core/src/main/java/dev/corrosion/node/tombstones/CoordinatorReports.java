@@ -3,7 +3,7 @@ package dev.corrosion.node.tombstones;
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package dev.corrosion.node.tombstones;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;

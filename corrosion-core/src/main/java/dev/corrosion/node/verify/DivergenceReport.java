@@ -2,7 +2,7 @@ package dev.corrosion.node.verify;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.RowKey;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

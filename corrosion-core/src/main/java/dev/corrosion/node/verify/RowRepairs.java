@@ -12,7 +12,7 @@ import dev.corrosion.crdt.replica.Merges;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.node.tombstones.HorizonFingerprint;
-import dev.corrosion.protocol.TableScope;
+import dev.corrosion.protocol.sync.TableScope;
 import dev.corrosion.store.WriteTask;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,8 +1,8 @@
 package dev.corrosion.node.verify;
 
 import dev.corrosion.crdt.RowKey;
-import dev.corrosion.protocol.TableScope;
-import dev.corrosion.protocol.VerifyFound;
+import dev.corrosion.protocol.sync.TableScope;
+import dev.corrosion.protocol.sync.VerifyFound;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.corrosion.node.verify;
 
 import dev.corrosion.crdt.compare.ComparedTable;
-import dev.corrosion.protocol.TableScope;
+import dev.corrosion.protocol.sync.TableScope;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

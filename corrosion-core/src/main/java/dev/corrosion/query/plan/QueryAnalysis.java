@@ -5,7 +5,7 @@ import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.store.Statements;
+import dev.corrosion.store.sqlite.Statements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSetMetaData;

@@ -5,7 +5,7 @@ import dev.corrosion.sql.MultipleStatementsException;
 import dev.corrosion.sql.SingleStatement;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.StatementRules;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

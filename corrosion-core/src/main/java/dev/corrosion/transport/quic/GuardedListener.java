@@ -3,6 +3,7 @@ package dev.corrosion.transport.quic;
 import dev.corrosion.transport.ExchangeResponder;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.TransportListener;
+import dev.corrosion.transport.quic.frame.FrameReader;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;

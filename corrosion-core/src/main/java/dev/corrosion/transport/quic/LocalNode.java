@@ -2,6 +2,9 @@ package dev.corrosion.transport.quic;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.transport.TransportListener;
+import dev.corrosion.transport.quic.handshake.HelloFrame;
+import dev.corrosion.transport.quic.handshake.QuicContexts;
+import dev.corrosion.transport.quic.handshake.RefusalLog;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 

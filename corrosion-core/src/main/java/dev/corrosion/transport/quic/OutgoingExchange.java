@@ -2,6 +2,11 @@ package dev.corrosion.transport.quic;
 
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
+import dev.corrosion.transport.quic.frame.FrameSink;
+import dev.corrosion.transport.quic.frame.FrameWriter;
+import dev.corrosion.transport.quic.socket.ChannelOperations;
+import dev.corrosion.transport.quic.socket.ErrorCode;
+import dev.corrosion.transport.quic.socket.EventLoops;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

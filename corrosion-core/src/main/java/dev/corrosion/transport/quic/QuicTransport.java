@@ -13,6 +13,14 @@ import dev.corrosion.transport.TransportLinks;
 import dev.corrosion.transport.TransportListener;
 import dev.corrosion.transport.identity.NodeIdentity;
 import dev.corrosion.transport.identity.Revocations;
+import dev.corrosion.transport.quic.handshake.HelloFrame;
+import dev.corrosion.transport.quic.handshake.QuicContexts;
+import dev.corrosion.transport.quic.handshake.RefusalLog;
+import dev.corrosion.transport.quic.handshake.RetryTokens;
+import dev.corrosion.transport.quic.socket.AddressMonitor;
+import dev.corrosion.transport.quic.socket.EventLoops;
+import dev.corrosion.transport.quic.socket.Probes;
+import dev.corrosion.transport.quic.socket.Sockets;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -105,7 +113,12 @@ public final class QuicTransport implements Transport {
     static QuicTransport open(QuicOptions options, Clock clock, UnaryOperator<HelloFrame> greeting) {
         QuicLibrary.require();
         Addresses.requireAllowed(options);
-        QuicContexts contexts = new QuicContexts(options, clock);
+        QuicContexts contexts = new QuicContexts(
+                options.identity(),
+                options.revocations(),
+                options.idleTimeout(),
+                options.limits().exchangesPerLink() * QuicOptions.Limits.QUIC_STREAMS_PER_EXCHANGE,
+                clock);
         List<InetAddress> addresses = options.bind().getAddress().isAnyLocalAddress()
                 ? options.advertised().network().addresses()
                 : List.of();

@@ -1,6 +1,7 @@
 package dev.corrosion.transport.quic;
 
 import dev.corrosion.transport.Contact;
+import dev.corrosion.transport.quic.socket.DialSockets;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -4,7 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.VersionRange;
-import dev.corrosion.protocol.VersionPart;
+import dev.corrosion.protocol.broadcast.VersionPart;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;

@@ -15,6 +15,7 @@ import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
+import dev.corrosion.store.sqlite.SizeLimits;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -343,7 +344,7 @@ class ReplicaTest {
 
     @Test
     void rejectsWritesTooLargeForMessages() {
-        int largest = Database.MAX_VALUE_BYTES - 1; // and one byte of key
+        int largest = SizeLimits.MAX_VALUE_BYTES - 1; // and one byte of key
         write("INSERT INTO t VALUES ('x', 1, zeroblob(" + largest + "))");
         String tooLarge = "zeroblob(" + (largest + (64 << 10)) + ")";
         for (String sql : List.of(
@@ -358,9 +359,9 @@ class ReplicaTest {
 
         database.write(c -> {
                     run(c, "CREATE TABLE kept (part BLOB)");
-                    run(c, "INSERT INTO kept VALUES (zeroblob(" + (Database.MAX_VALUE_BYTES + (512 << 10)) + "))");
+                    run(c, "INSERT INTO kept VALUES (zeroblob(" + (SizeLimits.MAX_VALUE_BYTES + (512 << 10)) + "))");
                     return replica.merges()
-                            .merge(c, List.of(cell("k".repeat(100), "b", new byte[Database.MAX_VALUE_BYTES], 1)));
+                            .merge(c, List.of(cell("k".repeat(100), "b", new byte[SizeLimits.MAX_VALUE_BYTES], 1)));
                 })
                 .join();
     }
@@ -369,7 +370,7 @@ class ReplicaTest {
     void rejectsExistingRowsTooLargeForMessages() {
         assertThatThrownBy(() -> database.write(c -> {
                             run(c, "CREATE TABLE u (id TEXT PRIMARY KEY NOT NULL, a)");
-                            run(c, "INSERT INTO u VALUES ('x', zeroblob(" + Database.MAX_VALUE_BYTES + "))");
+                            run(c, "INSERT INTO u VALUES ('x', zeroblob(" + SizeLimits.MAX_VALUE_BYTES + "))");
                             replica.recorder().begin("7");
                             replica.schema().adopt(c, "u");
                             return replica.recorder().finish();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.corrosion.ActorId;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;

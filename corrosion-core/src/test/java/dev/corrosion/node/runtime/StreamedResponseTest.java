@@ -3,8 +3,8 @@ package dev.corrosion.node.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.protocol.Message;
-import dev.corrosion.protocol.VersionHead;
+import dev.corrosion.protocol.broadcast.VersionHead;
+import dev.corrosion.protocol.message.Message;
 import dev.corrosion.store.ThreadActivity;
 import dev.corrosion.transport.ExchangeResponder;
 import java.time.Duration;

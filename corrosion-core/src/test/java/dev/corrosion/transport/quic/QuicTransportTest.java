@@ -8,6 +8,7 @@ import dev.corrosion.feature.Software;
 import dev.corrosion.transport.Credentials;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.quic.RecordingListener.Delivered;
+import dev.corrosion.transport.quic.socket.Sockets;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

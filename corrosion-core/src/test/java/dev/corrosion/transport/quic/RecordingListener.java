@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /** Records all messages and events. */
-final class RecordingListener implements TransportListener {
+public final class RecordingListener implements TransportListener {
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Delivered(Peer from, byte[] payload) {}
@@ -25,7 +25,7 @@ final class RecordingListener implements TransportListener {
     final List<InetSocketAddress> shed = new CopyOnWriteArrayList<>();
     final List<InetSocketAddress> links = new CopyOnWriteArrayList<>();
     final List<InetSocketAddress> moves = new CopyOnWriteArrayList<>();
-    final List<String> refusals = new CopyOnWriteArrayList<>();
+    public final List<String> refusals = new CopyOnWriteArrayList<>();
     volatile Function<byte[], CompletionStage<?>> onFrame = frame -> CompletableFuture.completedFuture(null);
     volatile RequestHandler answer = (request, responder) -> responder.end();
 

@@ -12,6 +12,7 @@ import dev.corrosion.transport.ExchangeResponder;
 import dev.corrosion.transport.identity.CertificateFacts;
 import dev.corrosion.transport.identity.NodeIdentity;
 import dev.corrosion.transport.identity.Revocations;
+import dev.corrosion.transport.quic.handshake.HelloFrame;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,6 +2,7 @@ package dev.corrosion.transport.quic;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.transport.identity.ClusterAuthority;
+import dev.corrosion.transport.quic.handshake.HelloFrame;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Clock;

@@ -21,7 +21,7 @@ final class Answers {
      *
      * @param large whether the query itself needs much memory, not only its encoded result
      */
-    record Lookup(ReadParameters parameters, Scope scope, ResponseQuery query, boolean large) {}
+    record Lookup(ReadParameters parameters, CatalogScope scope, ResponseQuery query, boolean large) {}
 
     /** @param revision that of the scope in the snapshot that was read */
     record Answer(Lookup lookup, long revision, SerializedResponse content) {}
@@ -68,9 +68,9 @@ final class Answers {
     }
 
     private Answer encode(Lookup lookup, LookupMemory.Lease memory) {
-        boolean ofAgent = lookup.scope().equals(Scope.AGENT);
+        boolean ofAgent = lookup.scope().equals(CatalogScope.AGENT);
         Catalog now = ofAgent ? Objects.requireNonNullElse(catalog.latest(), Catalog.EMPTY) : catalog.current();
-        if (lookup.scope().kind() == Scope.Kind.SERVICE) {
+        if (lookup.scope().kind() == CatalogScope.Kind.SERVICE) {
             catalog.unconnected()
                     .require(lookup.scope().namespace(), lookup.scope().service());
         } else if (!ofAgent) {

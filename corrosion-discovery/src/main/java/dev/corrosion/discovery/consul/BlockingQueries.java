@@ -46,7 +46,7 @@ final class BlockingQueries {
     private final Evaluator ofOthers = new Evaluator("corrosion-catalog-watches", Duration.ofMillis(20));
 
     /** Guarded by this, like the fields below and those of the evaluators. */
-    private final Map<Scope, Set<PendingRequest>> waiting = new HashMap<>();
+    private final Map<CatalogScope, Set<PendingRequest>> waiting = new HashMap<>();
 
     private int waitingCount;
     private Catalog seen = Catalog.EMPTY;
@@ -96,7 +96,7 @@ final class BlockingQueries {
         if (waitingCount >= MAX_WAITING) {
             return Mono.just(unavailable("Too many blocking queries; at most " + MAX_WAITING + " may wait"));
         }
-        Scope scope = request.lookup.scope();
+        CatalogScope scope = request.lookup.scope();
         waiting.computeIfAbsent(scope, first -> new HashSet<>()).add(request);
         waitingCount++;
         if (scope.revision(seen) != revision) {
@@ -135,7 +135,7 @@ final class BlockingQueries {
 
     private synchronized void changed(Catalog now) {
         if (waitingCount > 0) {
-            for (Scope scope : Scope.changed(seen, now)) {
+            for (CatalogScope scope : CatalogScope.changed(seen, now)) {
                 if (waiting.containsKey(scope)) {
                     evaluator(scope).add(scope);
                 }
@@ -144,8 +144,8 @@ final class BlockingQueries {
         seen = now;
     }
 
-    private Evaluator evaluator(Scope scope) {
-        return scope.kind() == Scope.Kind.SERVICE ? ofServices : ofOthers;
+    private Evaluator evaluator(CatalogScope scope) {
+        return scope.kind() == CatalogScope.Kind.SERVICE ? ofServices : ofOthers;
     }
 
     /** Runs the queries of changed scopes on a thread of its own. */
@@ -153,7 +153,7 @@ final class BlockingQueries {
 
         private final Scheduler scheduler;
         private final long delayNanos;
-        private Set<Scope> changed = new HashSet<>();
+        private Set<CatalogScope> changed = new HashSet<>();
         private boolean scheduled;
 
         /** Earliest time of the next evaluation, by {@link System#nanoTime}. */
@@ -165,7 +165,7 @@ final class BlockingQueries {
             this.delayNanos = delay.toNanos();
         }
 
-        void add(Scope scope) {
+        void add(CatalogScope scope) {
             changed.add(scope);
             schedule();
         }

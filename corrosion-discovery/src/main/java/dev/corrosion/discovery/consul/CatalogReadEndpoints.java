@@ -64,13 +64,14 @@ final class CatalogReadEndpoints {
     }
 
     /** Returns the part of the catalogue that the {@link #query} with these arguments reads. */
-    static Scope scope(String topic, String name, ReadParameters parameters) {
+    static CatalogScope scope(String topic, String name, ReadParameters parameters) {
         return switch (topic) {
-            case "catalog/datacenters", "catalog/nodes" -> Scope.NODES;
-            case "catalog/service", "health/service", "health/checks" -> Scope.service(parameters.namespace(), name);
+            case "catalog/datacenters", "catalog/nodes" -> CatalogScope.NODES;
+            case "catalog/service", "health/service", "health/checks" ->
+                CatalogScope.service(parameters.namespace(), name);
             case "catalog/services" ->
-                parameters.acceptsAll() ? Scope.serviceList(parameters.namespace()) : Scope.CATALOG;
-            default -> Scope.CATALOG;
+                parameters.acceptsAll() ? CatalogScope.serviceList(parameters.namespace()) : CatalogScope.CATALOG;
+            default -> CatalogScope.CATALOG;
         };
     }
 

@@ -227,12 +227,12 @@ public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
         if (!isOfCatalog(path)) {
             ResponseQuery query =
                     source -> agentReads.query(topic, name, parameters).execute(source);
-            return new Answers.Lookup(parameters, Scope.AGENT, query, agentReads.isLarge(topic));
+            return new Answers.Lookup(parameters, CatalogScope.AGENT, query, agentReads.isLarge(topic));
         }
-        Scope scope = CatalogReadEndpoints.scope(topic, name, parameters);
+        CatalogScope scope = CatalogReadEndpoints.scope(topic, name, parameters);
         ResponseQuery query =
                 source -> catalogReads.query(topic, name, parameters).execute(source);
-        return new Answers.Lookup(parameters, scope, query, scope.equals(Scope.CATALOG));
+        return new Answers.Lookup(parameters, scope, query, scope.equals(CatalogScope.CATALOG));
     }
 
     /** Returns the number of requests that wait for a change. */

@@ -76,7 +76,7 @@ public final class CorrosionClient implements Corrosion {
     /** Whether calls wait for an agent if there is none. */
     private final boolean waiting;
 
-    private final Delivery delivery = new Delivery();
+    private final SubscriberThreads delivery = new SubscriberThreads();
     private final ClientOperations operations = new ClientOperations(this);
 
     private CorrosionClient(AgentLink link, boolean waiting) {

@@ -23,7 +23,7 @@ final class DeliveryState {
     private final Instances instances;
     private final Backlog backlog;
     private final Outbox outbox = new Outbox();
-    private final Calls calls = new Calls();
+    private final RunningCalls calls = new RunningCalls();
     private final ActorId self;
     private final boolean writesReceipts;
 

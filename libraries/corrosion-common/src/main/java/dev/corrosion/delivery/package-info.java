@@ -22,7 +22,7 @@
  * <p>{@link dev.corrosion.delivery.ApplicationDelivery} chooses the name under which a listener runs. {@link
  * dev.corrosion.delivery.SharedDelivery} does the input and output. {@code DeliveryState} decides, as a state machine
  * without clocks and threads. Its parts are {@code Instances} (which rows are mine), {@code Backlog} (which are open),
- * {@code Calls} (which are being handled) and {@code Outbox} (what is still to be written).
+ * {@code RunningCalls} (which are being handled) and {@code Outbox} (what is still to be written).
  *
  * <p>There is no leader, and the instances coordinate only through replicated tables. Since open work is a difference
  * between two tables, an instance that starts or takes over needs no position in a log. {@code SharedDelivery} reaches

@@ -69,7 +69,7 @@ final class Forwarder {
         int server = (preferred + attempt) % servers.size();
         int id = random.nextInt(1 << Short.SIZE);
         ByteBuf forwarded = Unpooled.copiedBuffer(message).setShort(0, id);
-        new Exchange(id, query, byTcp ? TcpFrames.withLength(forwarded) : forwarded, response -> {
+        new ForwardedQuery(id, query, byTcp ? TcpFrames.withLength(forwarded) : forwarded, response -> {
                     if (response == null) {
                         ask(attempt + 1, query, message, byTcp, client);
                     } else {

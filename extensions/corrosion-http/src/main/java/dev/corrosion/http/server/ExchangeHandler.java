@@ -31,7 +31,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     /** This and the following fields are confined to the event loop. */
     private @Nullable ChannelHandlerContext context;
 
-    private @Nullable Exchange current;
+    private @Nullable ServerExchange current;
 
     /** Pipelined request that was received before the response to the current one was complete. */
     private @Nullable HttpRequest next;
@@ -92,7 +92,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
                 return;
             }
         }
-        Exchange exchange = current;
+        ServerExchange exchange = current;
         if (message instanceof HttpContent content && exchange != null) {
             exchange.content(content);
         }
@@ -112,7 +112,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
             idle.cancel(false);
             idle = null;
         }
-        Exchange exchange = new Exchange(this, connections, context(), request, uploads);
+        ServerExchange exchange = new ServerExchange(this, connections, context(), request, uploads);
         current = exchange;
         connections.begun(this);
         exchange.begin();
@@ -150,7 +150,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     /** Aborts the current response. May be called by any thread. */
     void breakOff(boolean endlessOnly) {
         context().executor().execute(() -> {
-            Exchange exchange = current;
+            ServerExchange exchange = current;
             if (exchange != null && (exchange.isEndless() || !endlessOnly)) {
                 exchange.breakOff();
             }
@@ -162,7 +162,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
         if (idle != null) {
             idle.cancel(false);
         }
-        Exchange exchange = current;
+        ServerExchange exchange = current;
         current = null;
         if (exchange != null) {
             connections.ended(this);

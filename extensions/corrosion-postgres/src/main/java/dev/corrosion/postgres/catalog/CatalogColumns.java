@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Names and types of the columns of a result, also after it has been closed. */
-final class CatalogColumns extends Calls {
+final class CatalogColumns extends PartialJdbcProxy {
 
     private record Column(String label, String table, String type) {}
 

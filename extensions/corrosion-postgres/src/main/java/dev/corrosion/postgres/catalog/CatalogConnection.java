@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Connection of a session, which has one to the tables only while a result is open. */
-final class CatalogConnection extends Calls {
+final class CatalogConnection extends PartialJdbcProxy {
 
     private final Catalog catalog;
     private final SessionContext session;

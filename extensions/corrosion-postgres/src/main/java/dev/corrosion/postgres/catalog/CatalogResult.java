@@ -8,7 +8,7 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /** Result that returns the connection of its statement when it is closed. */
-final class CatalogResult extends Calls {
+final class CatalogResult extends PartialJdbcProxy {
 
     private final CatalogStatement statement;
     private final ResultSet rows;

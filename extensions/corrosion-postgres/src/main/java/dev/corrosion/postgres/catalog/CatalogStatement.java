@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Statement that borrows a connection when it is executed and returns it when the result is closed. Until then it only keeps its text and
  * parameters.
  */
-final class CatalogStatement extends Calls {
+final class CatalogStatement extends PartialJdbcProxy {
 
     private record Setter(Method method, List<@Nullable Object> arguments) {}
 

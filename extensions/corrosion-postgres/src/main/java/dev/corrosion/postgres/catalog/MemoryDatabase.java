@@ -2,7 +2,7 @@ package dev.corrosion.postgres.catalog;
 
 import dev.corrosion.memory.Heap;
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.store.ConnectionExtension;
+import dev.corrosion.store.sqlite.ConnectionExtension;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

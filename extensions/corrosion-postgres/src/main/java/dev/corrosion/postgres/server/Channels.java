@@ -133,7 +133,7 @@ final class Channels implements AutoCloseable {
         @Override
         protected void hookOnError(Throwable e) {
             if (!started.completeExceptionally(e)) {
-                sender.end(Failure.fatal(
+                sender.end(ErrorResponse.fatal(
                         e instanceof SubscriptionLagException ? "54000" : "57P01",
                         "LISTEN has ended: " + e.getMessage()));
             }
@@ -142,7 +142,7 @@ final class Channels implements AutoCloseable {
         @Override
         protected void hookOnComplete() {
             if (!started.completeExceptionally(new CorrosionException("the node is shutting down"))) {
-                sender.end(Failure.fatal("57P01", "terminating connection because the node is shutting down"));
+                sender.end(ErrorResponse.fatal("57P01", "terminating connection because the node is shutting down"));
             }
         }
     }

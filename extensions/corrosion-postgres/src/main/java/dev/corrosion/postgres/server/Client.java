@@ -75,10 +75,10 @@ record Client(Catalog.SessionInfo info, Caller caller, ReadAccess reads, Map<Str
     }
 
     /** Returns what the client may know of an error, since that of a calculation can quote a stored value. */
-    Failure told(Throwable e, String statement) {
-        Failure failure = Failure.of(e, statement);
+    ErrorResponse told(Throwable e, String statement) {
+        ErrorResponse failure = ErrorResponse.of(e, statement);
         return e instanceof SQLException && failure.sqlState().matches("(22|0A).*|54000") && !caller.has(Scope.READ)
-                ? Failure.error(
+                ? ErrorResponse.error(
                         failure.sqlState(), "a value is invalid; only a token with the scope read is told which")
                 : failure;
     }

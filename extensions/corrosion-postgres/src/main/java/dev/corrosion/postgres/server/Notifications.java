@@ -33,7 +33,7 @@ final class Notifications implements Runnable, AutoCloseable {
      * @param sent called after it was written
      */
     private record Notification(
-            String channel, String payload, @Nullable Failure failure, Runnable sent) {}
+            String channel, String payload, @Nullable ErrorResponse failure, Runnable sent) {}
 
     Notifications(Wire wire, int processId) {
         this.wire = wire;
@@ -49,7 +49,7 @@ final class Notifications implements Runnable, AutoCloseable {
     }
 
     /** Tells the client why it receives no more changes, and ends its connection. */
-    void end(Failure failure) {
+    void end(ErrorResponse failure) {
         wire.closeAfter(FAREWELL); // a client that no longer reads does not learn why
         queue.add(new Notification("", "", failure, () -> {}));
     }

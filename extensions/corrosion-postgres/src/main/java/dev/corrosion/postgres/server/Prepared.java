@@ -45,7 +45,7 @@ final class Prepared {
     void replace(Translated next) {
         if (!next.statement().parameters().equals(statement().parameters())
                 || (columns != null && !next.columns().equals(translated.columns()))) {
-            throw new PgException("0A000", Failure.CHANGED_COLUMNS);
+            throw new PgException("0A000", ErrorResponse.CHANGED_COLUMNS);
         }
         translated.close();
         translated = next;

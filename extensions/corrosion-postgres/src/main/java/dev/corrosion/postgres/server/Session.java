@@ -21,8 +21,8 @@ final class Session implements Runnable {
 
     private static final Logger log = LoggerFactory.getLogger(Session.class);
 
-    private static final Failure STOPPED =
-            Failure.fatal("57P01", "the node is stopping: connect again later, or to another node");
+    private static final ErrorResponse STOPPED =
+            ErrorResponse.fatal("57P01", "the node is stopping: connect again later, or to another node");
 
     /** Time that a stop waits for an idle connection, on which nothing is being written. */
     private static final long IDLE_MILLIS = 10;
@@ -74,11 +74,11 @@ final class Session implements Runnable {
             connect();
         } catch (FatalException e) {
             log.debug("Refused a PostgreSQL connection: {}", e.getMessage());
-            wire.fail(Failure.of(e, ""));
+            wire.fail(ErrorResponse.of(e, ""));
         } catch (IOException e) {
             log.debug("A PostgreSQL connection has ended: {}", e.toString());
         } catch (RuntimeException | Error e) {
-            wire.fail(Failure.of(e, ""));
+            wire.fail(ErrorResponse.of(e, ""));
         } finally {
             wire.in().release();
             sessions.remove(this);

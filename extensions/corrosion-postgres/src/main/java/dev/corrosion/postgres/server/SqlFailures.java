@@ -26,36 +26,37 @@ final class SqlFailures {
 
     private SqlFailures() {}
 
-    static Failure of(SQLException failure) {
+    static ErrorResponse of(SQLException failure) {
         SQLException e = failure instanceof BatchUpdateException && failure.getCause() instanceof SQLException cause
                 ? cause
                 : failure;
         PgException raised = RaisedErrors.find(e.getMessage());
         if (raised != null) {
-            return Failure.error(raised.sqlState(), String.valueOf(raised.getMessage()));
+            return ErrorResponse.error(raised.sqlState(), String.valueOf(raised.getMessage()));
         }
         String state = e.getSQLState() == null ? "" : e.getSQLState();
         String reason = SqliteMessages.forClient(e);
         if (e instanceof TransactionTimeoutException timeout) {
-            return Failure.error(timeout.wasIdle() ? "25P03" : "25P04", reason);
+            return ErrorResponse.error(timeout.wasIdle() ? "25P03" : "25P04", reason);
         }
         return switch (state) {
             case "23505" -> constraint(state, "duplicate key value violates unique constraint on ", reason);
             case "23502" -> constraint(state, "null value violates not-null constraint on ", reason);
-            case "23000" -> Failure.error(SqliteMessages.isNullKey(reason) ? "23502" : state, reason);
+            case "23000" -> ErrorResponse.error(SqliteMessages.isNullKey(reason) ? "23502" : state, reason);
             case "23514" -> constraint(state, "row violates check constraint ", reason);
             case "23503" -> constraint(state, "row violates foreign key constraint ", reason);
-            case "08003" -> Failure.fatal("57P01", reason);
-            case "08004" -> Failure.error("40001", reason); // not class 08, for which clients close the connection
+            case "08003" -> ErrorResponse.fatal("57P01", reason);
+            case "08004" ->
+                ErrorResponse.error("40001", reason); // not class 08, for which clients close the connection
             case "42000", "HY000", "" ->
-                Failure.error(reason.startsWith("no such function") ? "42883" : code(e), reason);
-            default -> Failure.error(state, reason);
+                ErrorResponse.error(reason.startsWith("no such function") ? "42883" : code(e), reason);
+            default -> ErrorResponse.error(state, reason);
         };
     }
 
-    private static Failure constraint(String state, String what, String reason) {
+    private static ErrorResponse constraint(String state, String what, String reason) {
         Matcher constraint = CONSTRAINT.matcher(reason);
-        return Failure.error(state, constraint.matches() ? (what + constraint.group(1)).strip() : reason);
+        return ErrorResponse.error(state, constraint.matches() ? (what + constraint.group(1)).strip() : reason);
     }
 
     private static String code(SQLException e) {

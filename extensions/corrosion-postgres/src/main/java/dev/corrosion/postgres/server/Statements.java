@@ -93,7 +93,7 @@ final class Statements implements AutoCloseable {
 
     /** Fails the transaction, and tells the client why. */
     void fail(Throwable cause, String text, MessageWriter out) throws IOException {
-        Failure failure = client.told(cause, text);
+        ErrorResponse failure = client.told(cause, text);
         out.discard();
         objects.closePortals();
         transaction.fail();

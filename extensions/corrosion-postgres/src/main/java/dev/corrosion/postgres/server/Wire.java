@@ -82,7 +82,7 @@ final class Wire implements AutoCloseable {
     }
 
     /** Sends an error, if the client still reads. */
-    void fail(Failure failure) {
+    void fail(ErrorResponse failure) {
         try {
             out.discard();
             failure.write(out);

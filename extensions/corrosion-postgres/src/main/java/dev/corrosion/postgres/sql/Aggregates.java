@@ -38,7 +38,7 @@ final class Aggregates {
                     + " json_agg jsonb_agg json_object_agg jsonb_object_agg");
 
     private final ExpressionAnalyzer expressions;
-    private final Calls calls;
+    private final OverloadResolver calls;
     private final Casts casts;
     private final Syntax.Call call;
     private final List<Expr> arguments;
@@ -143,13 +143,13 @@ final class Aggregates {
             case "ntile/1" -> of(name, INT4, offset(arguments.get(0), 1, "22014"));
             case "nth_value/2" -> of(name, type, value, offset(arguments.get(1), 1, "22016"));
             case "lag/2", "lead/2", "lag/3", "lead/3" -> neighbour(value);
-            default -> throw Calls.undefined(name, arguments);
+            default -> throw OverloadResolver.undefined(name, arguments);
         };
     }
 
     private Expr only(boolean defined, Expr value) {
         if (!defined) {
-            throw Calls.undefined(call.name(), arguments);
+            throw OverloadResolver.undefined(call.name(), arguments);
         }
         return value;
     }
@@ -243,7 +243,7 @@ final class Aggregates {
     }
 
     /** Adds the clauses of the window that a window names. */
-    static Syntax.Window completed(Syntax.Window window, Scope scope) {
+    static Syntax.Window completed(Syntax.Window window, NameScope scope) {
         if (window.base() == null) {
             return window;
         }

@@ -33,7 +33,7 @@ final class Analysis {
     final List<String> reads = new ArrayList<>();
     final Set<String> catalog = new LinkedHashSet<>();
     final Casts casts = new Casts(this);
-    final Calls calls = new Calls(this);
+    final OverloadResolver calls = new OverloadResolver(this);
     final QueryAnalyzer queries = new QueryAnalyzer(this);
 
     @Nullable String written;
@@ -59,7 +59,7 @@ final class Analysis {
                 ? insert.table()
                 : body instanceof Syntax.Change change ? change.table() : null;
         written = target == null ? null : source(target.name());
-        Scope scope = new Scope(null);
+        NameScope scope = new NameScope(null);
         List<Query.Common> common = statement instanceof Syntax.With with ? queries.common(with, scope) : List.of();
         Query query =
                 target == null ? queries.typed(body, scope) : new WriteAnalyzer(this, target, scope).analyse(body);

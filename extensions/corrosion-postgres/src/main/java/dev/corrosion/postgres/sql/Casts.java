@@ -118,7 +118,7 @@ final class Casts {
         if (length < 0) {
             return value;
         }
-        Calls calls = analysis.calls;
+        OverloadResolver calls = analysis.calls;
         Expr size = Expr.of(length);
         Expr limited =
                 switch (value.type()) {

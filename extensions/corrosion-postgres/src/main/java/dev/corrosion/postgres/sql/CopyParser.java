@@ -35,7 +35,7 @@ final class CopyParser {
         Syntax.Table table = queries.table(false);
         List<String> names = tokens.names();
         if (names.isEmpty()) {
-            names = new FromAnalyzer(analysis, new Scope(null))
+            names = new FromAnalyzer(analysis, new NameScope(null))
                     .addTable(table, table.name()).stream()
                             .map(Column::name)
                             .filter(name ->

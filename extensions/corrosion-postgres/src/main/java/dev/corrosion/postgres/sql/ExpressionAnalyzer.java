@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 /** Gives the expressions of one query their columns and types. */
 final class ExpressionAnalyzer {
     final Analysis analysis;
-    final Scope scope;
+    final NameScope scope;
     private final Casts casts;
 
     /** A subquery that is repeated, as in GROUP BY, must be an equal node, although its tables get new names. */
     private final Map<Syntax.Subquery, Expr> subqueries = new HashMap<>();
 
-    ExpressionAnalyzer(Analysis analysis, Scope scope) {
+    ExpressionAnalyzer(Analysis analysis, NameScope scope) {
         this.analysis = analysis;
         this.scope = scope;
         this.casts = analysis.casts;
@@ -162,7 +162,7 @@ final class ExpressionAnalyzer {
         }
         List<Expr> arguments = all(call.arguments());
         if (call.distinct() || !call.order().isEmpty() || call.filter() != null || call.window() != null) {
-            throw Calls.undefined(name, arguments);
+            throw OverloadResolver.undefined(name, arguments);
         } else if (!SetFunctions.isKnown(name)) {
             return analysis.calls.function(name, arguments);
         } else if (scope.sets == null) {
@@ -192,7 +192,7 @@ final class ExpressionAnalyzer {
     }
 
     private Expr subquery(Syntax.Use use, Syntax.Statement statement) {
-        Scope inner = new Scope(scope);
+        NameScope inner = new NameScope(scope);
         Query query = analysis.queries.typed(statement, inner);
         if (use == Syntax.Use.ARRAY) {
             return Aggregates.array(analysis, query, inner.borrowed);

@@ -33,9 +33,9 @@ final class FromAnalyzer {
             List.of("grantor", "grantee", "privilege_type", "is_grantable"));
 
     private final Analysis analysis;
-    private final Scope scope;
+    private final NameScope scope;
 
-    FromAnalyzer(Analysis analysis, Scope scope) {
+    FromAnalyzer(Analysis analysis, NameScope scope) {
         this.analysis = analysis;
         this.scope = scope;
     }
@@ -44,7 +44,7 @@ final class FromAnalyzer {
         if (from instanceof Syntax.Table table) {
             return table(table);
         } else if (from instanceof Syntax.Derived derived) {
-            return derived(analysis.queries.typed(derived.query(), new Scope(scope.outer)), derived.alias());
+            return derived(analysis.queries.typed(derived.query(), new NameScope(scope.outer)), derived.alias());
         } else if (from instanceof Syntax.Rows rows) {
             return function(rows);
         }
@@ -59,7 +59,7 @@ final class FromAnalyzer {
     }
 
     private void add(Syntax.Alias alias, String source, List<Field> fields, List<Expr> key) {
-        scope.add(new Scope.Source(alias.name(), source, renamed(fields, alias), key));
+        scope.add(new NameScope.Source(alias.name(), source, renamed(fields, alias), key));
     }
 
     static List<Field> renamed(List<Field> fields, Syntax.Alias alias) {
@@ -95,7 +95,7 @@ final class FromAnalyzer {
         analysis.catalog.add(schema.equals("pg_catalog") ? name : schema + '.' + name);
         List<Field> fields = new ArrayList<>();
         types.forEach((column, type) -> fields.add(new Field(column, new Expr.Column(source, column, type))));
-        add(table.alias(), source, fields, Lists.map(Lists.optional(Scope.find(fields, "oid")), Field::value));
+        add(table.alias(), source, fields, Lists.map(Lists.optional(NameScope.find(fields, "oid")), Field::value));
         return new Query.Table(schema, name, source);
     }
 
@@ -140,7 +140,7 @@ final class FromAnalyzer {
         if (join.natural() || !join.using().isEmpty()) {
             return new Query.Join(join.side(), left, right, merge(join, both, middle));
         }
-        Scope visible = new Scope(scope.outer);
+        NameScope visible = new NameScope(scope.outer);
         visible.fields.addAll(both);
         visible.sources.addAll(scope.sources.subList(sources, scope.sources.size()));
         return new Query.Join(
@@ -153,8 +153,8 @@ final class FromAnalyzer {
         List<Field> right = List.copyOf(both.subList(middle, both.size()));
         List<Expr> conditions = new ArrayList<>();
         for (String name : join.natural() ? Lists.map(left, Field::name) : join.using()) {
-            Field first = Scope.find(left, name);
-            Field second = Scope.find(right, name);
+            Field first = NameScope.find(left, name);
+            Field second = NameScope.find(right, name);
             if (first == null || second == null) {
                 Errors.require(join.natural(), "42703", "column \"" + name + "\" of USING must be in both tables");
                 continue;

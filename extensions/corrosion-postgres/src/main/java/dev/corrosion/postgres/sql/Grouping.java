@@ -25,11 +25,11 @@ final class Grouping {
         return value;
     }
 
-    static void check(Expr value, List<Expr> keys, Scope scope) {
+    static void check(Expr value, List<Expr> keys, NameScope scope) {
         if (isAggregate(value) || keys.stream().anyMatch(key -> key.plain().equals(value))) {
             return;
         }
-        Scope.Source source = scope.owner(value);
+        NameScope.Source source = scope.owner(value);
         // all columns of a table depend on its primary key
         if (source != null && (source.key().isEmpty() || !keys.containsAll(source.key()))) {
             String name = source.fields().stream()

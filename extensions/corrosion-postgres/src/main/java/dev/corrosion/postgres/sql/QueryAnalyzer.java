@@ -21,18 +21,18 @@ final class QueryAnalyzer {
     }
 
     /** Analyses a query whose results need no certain types. */
-    Query typed(Syntax.Statement statement, Scope outer) {
+    Query typed(Syntax.Statement statement, NameScope outer) {
         Query query = analyse(statement, outer);
         return converted(query, query.fields(), (value, field) -> analysis.casts.typed(value));
     }
 
     /** Analyses a query. Literals among its results have no type until it is {@link #converted}. */
-    Query analyse(Syntax.Statement statement, Scope outer) {
+    Query analyse(Syntax.Statement statement, NameScope outer) {
         analysis.enter();
         return analysis.leave(node(statement, outer));
     }
 
-    private Query node(Syntax.Statement statement, Scope outer) {
+    private Query node(Syntax.Statement statement, NameScope outer) {
         if (statement instanceof Syntax.Select select) {
             return new SelectAnalyzer(analysis, outer)
                     .analyse(select, new Syntax.Sorted(select, List.of(), null, null, false, false));
@@ -46,13 +46,14 @@ final class QueryAnalyzer {
                     : Syntax.Select.all(new Syntax.Derived(sorted.query(), new Syntax.Alias("", List.of())));
             return new SelectAnalyzer(analysis, outer).analyse(select, sorted);
         } else if (statement instanceof Syntax.With with) {
-            Scope scope = new Scope(outer);
+            NameScope scope = new NameScope(outer);
             return new Query.With(common(with, scope), analyse(with.body(), scope));
         } else if (statement instanceof Syntax.SetOperation operation) {
             return combined(operation, analyse(operation.left(), outer), analyse(operation.right(), outer));
         } else if (statement instanceof Syntax.Values values) {
             int width = width(values);
-            List<List<Expr>> rows = Lists.map(values.rows(), new ExpressionAnalyzer(analysis, new Scope(outer))::all);
+            List<List<Expr>> rows =
+                    Lists.map(values.rows(), new ExpressionAnalyzer(analysis, new NameScope(outer))::all);
             List<PgType> types = IntStream.range(0, width)
                     .mapToObj(i -> analysis.casts.common(Lists.map(rows, row -> row.get(i)), "42804"))
                     .toList();
@@ -114,7 +115,7 @@ final class QueryAnalyzer {
     }
 
     /** Analyses the queries of WITH and adds their names to a scope. */
-    List<Query.Common> common(Syntax.With with, Scope scope) {
+    List<Query.Common> common(Syntax.With with, NameScope scope) {
         List<Query.Common> tables = new ArrayList<>();
         for (Syntax.Common table : with.tables()) {
             String alias = table.alias().name();
@@ -153,7 +154,7 @@ final class QueryAnalyzer {
         return tables;
     }
 
-    private static void define(Scope scope, Syntax.Alias alias, String name, Query query) {
+    private static void define(NameScope scope, Syntax.Alias alias, String name, Query query) {
         Query shape = new Query.Rows(FromAnalyzer.renamed(query.fields(), alias), List.of());
         scope.common.put(alias.name(), new Query.Common(name, false, shape));
     }

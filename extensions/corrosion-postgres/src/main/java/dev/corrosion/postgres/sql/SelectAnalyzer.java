@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 /** Analyses one SELECT. */
 final class SelectAnalyzer {
     private final Analysis analysis;
-    private final Scope scope;
+    private final NameScope scope;
     private final ExpressionAnalyzer expressions;
     private final List<Field> fields = new ArrayList<>();
 
-    SelectAnalyzer(Analysis analysis, Scope outer) {
+    SelectAnalyzer(Analysis analysis, NameScope outer) {
         this.analysis = analysis;
-        this.scope = new Scope(outer);
+        this.scope = new NameScope(outer);
         this.expressions = new ExpressionAnalyzer(analysis, scope);
     }
 
@@ -77,8 +77,9 @@ final class SelectAnalyzer {
     private Expr key(Syntax.Value value) {
         Errors.require(
                 !(value instanceof Syntax.Literal), "42601", "rows cannot be sorted or grouped by a constant text");
-        Field field =
-                value instanceof Syntax.Name name && name.table() == null ? Scope.find(fields, name.column()) : null;
+        Field field = value instanceof Syntax.Name name && name.table() == null
+                ? NameScope.find(fields, name.column())
+                : null;
         if (value instanceof Syntax.Digits digits) {
             int number = digits.text().matches("\\d{1,4}") ? Integer.parseInt(digits.text()) : 0;
             Errors.require(number >= 1 && number <= fields.size(), "42P10", "the query has no column " + digits.text());
@@ -99,7 +100,7 @@ final class SelectAnalyzer {
                 // a column of a table takes precedence over a result of the same name
                 boolean input = value instanceof Syntax.Name name
                         && name.table() == null
-                        && Scope.find(scope.fields, name.column()) != null;
+                        && NameScope.find(scope.fields, name.column()) != null;
                 keys.add(Grouping.ofOneRow(input ? expressions.key(value) : key(value), "GROUP BY"));
             }
         }

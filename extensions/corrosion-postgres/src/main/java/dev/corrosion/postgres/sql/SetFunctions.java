@@ -26,7 +26,7 @@ final class SetFunctions {
                     + " jsonb_array_elements json_array_elements_text jsonb_array_elements_text");
 
     private final Analysis analysis;
-    private final Calls calls;
+    private final OverloadResolver calls;
     private final String source;
     private final List<Expr> arrays = new ArrayList<>();
 
@@ -104,7 +104,7 @@ final class SetFunctions {
     /** Returns a recursive query for the numbers or times from the first to the last. */
     Query series(List<Expr> arguments) {
         if (arguments.size() < 2 || arguments.size() > 3) {
-            throw Calls.undefined("generate_series", arguments);
+            throw OverloadResolver.undefined("generate_series", arguments);
         }
         Casts casts = analysis.casts;
         Expr given = arguments.size() == 3 ? arguments.get(2) : Expr.of(1);

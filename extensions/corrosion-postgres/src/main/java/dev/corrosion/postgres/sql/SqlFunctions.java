@@ -9,7 +9,7 @@ import dev.corrosion.postgres.sql.routines.Types;
 import dev.corrosion.postgres.sql.routines.Values;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
-import dev.corrosion.store.ConnectionExtension;
+import dev.corrosion.store.sqlite.ConnectionExtension;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;

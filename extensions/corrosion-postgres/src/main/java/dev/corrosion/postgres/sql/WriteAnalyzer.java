@@ -21,19 +21,19 @@ import java.util.stream.IntStream;
 final class WriteAnalyzer {
     private final Analysis analysis;
     private final Syntax.Table table;
-    private final Scope outer;
-    private final Scope scope;
+    private final NameScope outer;
+    private final NameScope scope;
     private final List<Column> columns;
     private final List<String> key;
 
     /** Tables that the queries of WITH read. */
     private final List<String> readByWith;
 
-    WriteAnalyzer(Analysis analysis, Syntax.Table table, Scope outer) {
+    WriteAnalyzer(Analysis analysis, Syntax.Table table, NameScope outer) {
         this.analysis = analysis;
         this.table = table;
         this.outer = outer;
-        this.scope = new Scope(outer);
+        this.scope = new NameScope(outer);
         this.columns = new FromAnalyzer(analysis, scope).addTable(table, table.name());
         this.key = columns.stream().filter(Column::key).map(Column::name).toList();
         this.readByWith = List.copyOf(analysis.reads);
@@ -123,7 +123,7 @@ final class WriteAnalyzer {
                 : stored;
     }
 
-    private List<Query.Assignment> assignments(List<Syntax.Assignment> written, Scope visible) {
+    private List<Query.Assignment> assignments(List<Syntax.Assignment> written, NameScope visible) {
         targets(written.stream().flatMap(set -> set.columns().stream()).toList(), "42601");
         List<Query.Assignment> assignments = new ArrayList<>();
         for (Syntax.Assignment set : written) {
@@ -174,7 +174,7 @@ final class WriteAnalyzer {
                     kept.isEmpty() && values.rows().size() > 1,
                     "DEFAULT for all values of several rows",
                     "insert each row");
-            ExpressionAnalyzer expressions = new ExpressionAnalyzer(analysis, new Scope(outer));
+            ExpressionAnalyzer expressions = new ExpressionAnalyzer(analysis, new NameScope(outer));
             targets = Lists.map(kept, all::get);
             rows = kept.isEmpty()
                     ? null
@@ -210,7 +210,7 @@ final class WriteAnalyzer {
                 named.isEmpty() || columns.isEmpty() || Set.copyOf(named).equals(Set.copyOf(key)),
                 "42P10",
                 "ON CONFLICT must name the columns of the primary key");
-        Scope both = new Scope(outer);
+        NameScope both = new NameScope(outer);
         both.add(scope.sources.get(0));
         new FromAnalyzer(analysis, both)
                 .addTable(new Syntax.Table(null, table.name(), new Syntax.Alias("excluded", List.of())), "excluded");

@@ -134,7 +134,7 @@ final class Port implements Transport {
     @Override
     public void exchange(InetSocketAddress to, Payload request, ExchangeHandler handler) {
         requireSize("Request", request, MAX_FRAME_BYTES);
-        wires.run(() -> new Exchange(wires, this, to, handler).begin(request));
+        wires.run(() -> new InMemoryExchange(wires, this, to, handler).begin(request));
     }
 
     private boolean isPlugged() {

@@ -1,8 +1,8 @@
 package dev.corrosion.benchmarks.simulation;
 
-import dev.corrosion.protocol.Changes;
-import dev.corrosion.protocol.Message;
 import dev.corrosion.protocol.Wire;
+import dev.corrosion.protocol.broadcast.Changes;
+import dev.corrosion.protocol.message.Message;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.corrosion.broadcast.BroadcastPeer;
 import dev.corrosion.membership.RegionFinder;
 import dev.corrosion.membership.RegionOptions;
 import dev.corrosion.membership.RoundTrips;
-import dev.corrosion.protocol.MemberRecord;
+import dev.corrosion.protocol.membership.MemberRecord;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;

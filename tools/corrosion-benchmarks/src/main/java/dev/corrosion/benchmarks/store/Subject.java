@@ -1,7 +1,7 @@
 package dev.corrosion.benchmarks.store;
 
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.store.PreparedStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import dev.corrosion.internal.BackupChecksum;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
-import dev.corrosion.store.DatabaseLock;
+import dev.corrosion.store.file.DatabaseLock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.Channels;

@@ -13,7 +13,7 @@ import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -6,7 +6,7 @@ import dev.corrosion.cli.data.TableShape.Column;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.store.SqlErrors;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,4 +1,0 @@
-package dev.corrosion.protocol;
-
-/** Answer to a {@link SnapshotRequest} while the snapshot is being created. The requester asks again later. */
-public record SnapshotPending() implements SyncMessage {}

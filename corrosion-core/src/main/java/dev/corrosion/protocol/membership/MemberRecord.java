@@ -1,0 +1,81 @@
+package dev.corrosion.protocol.membership;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.Member;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member as described by itself or by others.
+ *
+ * @param id identity of its database
+ * @param name display name, at most {@link #MAX_NAME_BYTES} in UTF-8
+ * @param region region in which it runs, at most {@link Member#MAX_REGION_BYTES} in UTF-8; empty if unknown. Without a
+ *     configured region, a member may change it
+ * @param address address at which it listens
+ * @param startedAt time at which its process opened the database, in milliseconds since 1970
+ * @param incarnation starts at {@code startedAt}, or above that of the last run; only the member itself increases it
+ * @param state state that the sender of the record attributes to it
+ */
+public record MemberRecord(
+        ActorId id,
+        String name,
+        String region,
+        InetSocketAddress address,
+        long startedAt,
+        long incarnation,
+        Member.State state) {
+
+    /** Maximum length of a name, so that a datagram has room for several records. */
+    public static final int MAX_NAME_BYTES = 64;
+
+    public MemberRecord with(Member.State state) {
+        return with(state, incarnation);
+    }
+
+    public MemberRecord with(Member.State state, long incarnation) {
+        return new MemberRecord(id, name, region, address, startedAt, incarnation, state);
+    }
+
+    /** Returns this record with another region. Only the member itself may change its region. */
+    public MemberRecord in(String region, long incarnation) {
+        return new MemberRecord(id, name, region, address, startedAt, incarnation, state);
+    }
+
+    /** Returns this record with another address. Only the member itself may change its address. */
+    public MemberRecord at(InetSocketAddress address, long incarnation) {
+        return new MemberRecord(id, name, region, address, startedAt, incarnation, state);
+    }
+
+    public boolean isPresent() {
+        return state == Member.State.ALIVE || state == Member.State.SUSPECT;
+    }
+
+    /**
+     * Returns whether this record replaces another one of the same member: it has a higher incarnation, or the same one
+     * and a worse state (SWIM, section 4.2).
+     */
+    public boolean supersedes(MemberRecord other) {
+        return incarnation != other.incarnation ? incarnation > other.incarnation : state.compareTo(other.state) > 0;
+    }
+
+    /**
+     * Returns the member as applications see it.
+     *
+     * @param software version of Corrosion that it runs; null if unknown
+     */
+    public Member toMember(@Nullable String software) {
+        return new Member(id, name, region, address, state, incarnation, Instant.ofEpochMilli(startedAt), software);
+    }
+
+    /** Returns a name, cut to the maximum length if necessary. */
+    public static String shortened(String name) {
+        String shortened = name;
+        while (shortened.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
+            shortened = shortened.substring(0, shortened.offsetByCodePoints(shortened.length(), -1));
+        }
+        return shortened;
+    }
+}

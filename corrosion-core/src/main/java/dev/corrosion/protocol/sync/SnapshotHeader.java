@@ -1,0 +1,10 @@
+package dev.corrosion.protocol.sync;
+
+/**
+ * First answer to a {@link SnapshotRequest} if a snapshot is available. The snapshot follows in {@link SnapshotChunk}s.
+ *
+ * @param sha256 hash of the whole snapshot, in hexadecimal
+ * @param bytes size of the whole snapshot
+ * @param offset position at which the first chunk begins
+ */
+public record SnapshotHeader(String sha256, long bytes, long offset) implements SyncMessage {}

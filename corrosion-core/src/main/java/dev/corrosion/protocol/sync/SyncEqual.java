@@ -1,0 +1,15 @@
+package dev.corrosion.protocol.sync;
+
+/**
+ * Answer to a {@link SyncDigest} if the ledgers are equal.
+ *
+ * @param consistent see {@link SyncHolds}
+ * @param phase see {@link SyncHolds}
+ * @param quorum see {@link SyncHolds}
+ */
+public record SyncEqual(boolean consistent, SyncPhase phase, QuorumView quorum) implements SyncMessage {
+
+    public SyncEqual() {
+        this(true, SyncPhase.COMPLETE, QuorumView.COMPLETE);
+    }
+}

@@ -1,0 +1,138 @@
+package dev.corrosion.store.file;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * File of an open database, without its WAL. Detects that another file has its name, or that another database was
+ * written into it. Only checkpoints change the file, and those of the node are reported to this class. Writer thread
+ * only, except {@link #state}.
+ */
+final class MainFile {
+
+    /** State of the file. */
+    enum State {
+        IN_PLACE,
+        /** Written by another program, which either ran a checkpoint or overwrote the file. */
+        WRITTEN,
+        MISSING,
+        REPLACED
+    }
+
+    /** Layout of the header of a SQLite file. */
+    private static final int HEADER_BYTES = 100;
+
+    private static final int WRITE_FORMAT = 18;
+    private static final int WAL_FORMAT = 2;
+    private static final int CHANGE_COUNTER = 24;
+    private static final int PAGES = 28;
+    private static final int AFTER_FREE_LIST = 40;
+    private static final ByteBuffer MAGIC = ByteBuffer.wrap("SQLite format 3".getBytes(StandardCharsets.US_ASCII));
+
+    private static final int HEADER_LOOKS = 50;
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final Path file;
+    private final FileChannel channel;
+    private final Object key;
+    private volatile FileTime written;
+    private volatile long bytes;
+    private ByteBuffer header;
+
+    /**
+     * Records the current state of the file.
+     *
+     * @param channel of the file, open for reading
+     */
+    MainFile(Path file, FileChannel channel) throws IOException {
+        this.file = file;
+        this.channel = channel;
+        BasicFileAttributes attributes = attributes();
+        this.key = attributes.fileKey();
+        this.written = attributes.lastModifiedTime();
+        this.bytes = attributes.size();
+        this.header = readHeader();
+    }
+
+    private BasicFileAttributes attributes() throws IOException {
+        return Files.readAttributes(file, BasicFileAttributes.class);
+    }
+
+    /** Returns the current state. Any thread. */
+    State state() throws IOException {
+        BasicFileAttributes now;
+        try {
+            now = attributes();
+        } catch (NoSuchFileException e) {
+            return State.MISSING;
+        }
+        if (!key.equals(now.fileKey())) {
+            return State.REPLACED;
+        }
+        boolean same = now.size() == bytes && now.lastModifiedTime().equals(written);
+        return same ? State.IN_PLACE : State.WRITTEN;
+    }
+
+    /** Records the state after a checkpoint of the node. */
+    void checkpointed() throws IOException {
+        BasicFileAttributes now = attributes();
+        if (key.equals(now.fileKey())) {
+            written = now.lastModifiedTime();
+            bytes = now.size();
+            header = readHeader();
+        }
+    }
+
+    /**
+     * Returns whether the file, after another program has written to it, may still be this database. An older copy has
+     * a lower change counter, since {@code Checkpointer} increments it each time; a copy written by SQLite is not in
+     * WAL mode.
+     *
+     * @param checkpointing whether a checkpoint of the node may have written, which does not always increment the counter
+     */
+    boolean isSameDatabase(boolean checkpointing) throws IOException {
+        ByteBuffer now = readHeader();
+        if (now.remaining() < HEADER_BYTES || now.get(WRITE_FORMAT) != WAL_FORMAT) {
+            return false;
+        }
+        return header.remaining() < HEADER_BYTES // everything was still in the WAL
+                || differsOnlyInAllocation(now)
+                || now.getInt(CHANGE_COUNTER) - header.getInt(CHANGE_COUNTER) > (checkpointing ? -1 : 0);
+    }
+
+    /** Returns whether the file is no database. It waits a moment, since a file that is being overwritten is empty at first. */
+    boolean staysWithoutHeader() throws IOException {
+        for (int i = 0; i < HEADER_LOOKS; i++) {
+            ByteBuffer now = readHeader();
+            if (now.remaining() == HEADER_BYTES
+                    && now.slice(0, MAGIC.remaining()).equals(MAGIC)) {
+                return false;
+            }
+            LockSupport.parkNanos(LOOK_NANOS);
+        }
+        return true;
+    }
+
+    /** The counter stays the same between two checkpoints of another program, while pages are added or freed. */
+    private boolean differsOnlyInAllocation(ByteBuffer now) {
+        int rest = HEADER_BYTES - AFTER_FREE_LIST;
+        return now.getInt(PAGES) >= header.getInt(PAGES)
+                && now.slice(0, PAGES).equals(header.slice(0, PAGES))
+                && now.slice(AFTER_FREE_LIST, rest).equals(header.slice(AFTER_FREE_LIST, rest));
+    }
+
+    private ByteBuffer readHeader() throws IOException {
+        ByteBuffer read = ByteBuffer.allocate(HEADER_BYTES);
+        channel.read(read, 0);
+        return read.flip();
+    }
+}

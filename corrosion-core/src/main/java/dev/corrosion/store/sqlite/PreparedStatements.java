@@ -1,0 +1,128 @@
+package dev.corrosion.store.sqlite;
+
+import dev.corrosion.sql.PlainSql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.core.CoreStatement;
+
+/**
+ * LRU cache of the prepared statements of one connection; preparing a statement takes longer than running most of them.
+ * The statements are closed with the connection. Not thread-safe.
+ */
+public final class PreparedStatements implements AutoCloseable {
+
+    /** Default capacity. */
+    public static final int CAPACITY = 256;
+
+    /** Length of SQL beyond which a statement of a user is not worth its memory in a cache. */
+    public static final int MAX_KEPT_LENGTH = 16 << 10;
+
+    private final Connection connection;
+    private final int capacity;
+    private final LinkedHashMap<String, PreparedStatement> statements = new LinkedHashMap<>(64, 0.75f, true);
+
+    public PreparedStatements(Connection connection) {
+        this(connection, CAPACITY);
+    }
+
+    /**
+     * Creates a cache.
+     *
+     * @param capacity maximum number of statements, at least the number in use at a time
+     */
+    public PreparedStatements(Connection connection, int capacity) {
+        this.connection = connection;
+        this.capacity = capacity;
+    }
+
+    /** Returns whether the statements belong to this connection. */
+    public boolean isFor(Connection other) {
+        return connection == other;
+    }
+
+    /**
+     * Returns the statement for this SQL. It may have the parameters of its last use. Close only its results, not the
+     * statement.
+     */
+    public PreparedStatement get(String sql) throws SQLException {
+        PreparedStatement known = statements.get(sql);
+        if (known != null && isUsable(known)) {
+            return known;
+        }
+        PreparedStatement made = connection.prepareStatement(sql);
+        statements.put(sql, made);
+        if (statements.size() > capacity) {
+            Map.Entry<String, PreparedStatement> eldest =
+                    statements.entrySet().iterator().next();
+            statements.remove(eldest.getKey());
+            eldest.getValue().close();
+        }
+        return made;
+    }
+
+    /** Returns the number of changed rows. */
+    public int update(String sql, @Nullable Object... parameters) throws SQLException {
+        return PlainSql.bind(get(sql), parameters).executeUpdate();
+    }
+
+    /** Returns a result that the caller closes. */
+    public ResultSet query(String sql, @Nullable Object... parameters) throws SQLException {
+        return PlainSql.bind(get(sql), parameters).executeQuery();
+    }
+
+    public <T> List<T> list(String sql, PlainSql.Mapping<T> mapping, Object... parameters) throws SQLException {
+        List<T> rows = new ArrayList<>();
+        try (ResultSet row = query(sql, parameters)) {
+            while (row.next()) {
+                rows.add(mapping.map(row));
+            }
+        }
+        return rows;
+    }
+
+    /** Returns the first column of the first row, or null if there is no row. */
+    public @Nullable Long number(String sql, Object... parameters) throws SQLException {
+        try (ResultSet row = query(sql, parameters)) {
+            return row.next() ? (Long) row.getLong(1) : null;
+        }
+    }
+
+    public boolean exists(String sql, Object... parameters) throws SQLException {
+        return number(sql, parameters) != null;
+    }
+
+    /** Returns a statement that the caller closes. */
+    PreparedStatement prepareOnce(String sql) throws SQLException {
+        return connection.prepareStatement(sql);
+    }
+
+    /** Frees the parameters of the last use, which may be large. */
+    void forgetParameters(String sql, PreparedStatement statement) throws SQLException {
+        if (isUsable(statement)) {
+            statement.clearParameters();
+        } else {
+            statements.remove(sql);
+        }
+    }
+
+    /** Closes all statements; the next use prepares them again. */
+    @Override
+    public void close() throws SQLException {
+        for (PreparedStatement statement : statements.values()) {
+            statement.close();
+        }
+        statements.clear();
+    }
+
+    /** The driver finalizes a statement without closing it after some errors, such as a full disk or an interrupt. */
+    private static boolean isUsable(PreparedStatement statement) throws SQLException {
+        return !statement.isClosed() && !((CoreStatement) statement).pointer.isClosed();
+    }
+}

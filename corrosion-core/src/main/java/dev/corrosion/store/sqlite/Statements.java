@@ -1,0 +1,164 @@
+package dev.corrosion.store.sqlite;
+
+import dev.corrosion.CorrosionException;
+import dev.corrosion.Row;
+import dev.corrosion.Statement;
+import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.sql.ParsedStatement;
+import dev.corrosion.sql.SqlValues;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs statements of users. */
+public final class Statements {
+
+    /** Maximum number of rows that the RETURNING clauses of one transaction may return in total. */
+    public static final int MAX_RETURNED_ROWS = 10_000;
+
+    private Statements() {}
+
+    /**
+     * Result of a statement that writes.
+     *
+     * @param rows number of rows inserted, updated or deleted
+     * @param returned rows of its RETURNING clause; empty if it has none
+     */
+    public record Executed(long rows, List<Row> returned) {}
+
+    /**
+     * Runs a statement that writes, and keeps it prepared: for a replicated table, preparing takes longer than running.
+     *
+     * @param maxReturned maximum number of rows that RETURNING may return
+     * @throws CorrosionException if it is another statement, its parameters do not match, or it returns more rows
+     */
+    public static Executed execute(PreparedStatements statements, Statement statement, int maxReturned)
+            throws SQLException {
+        ParsedStatement parsed = ParsedStatement.parse(statement).withUuidForms();
+        parsed.requireWrite();
+        if (parsed.sql().length() > PreparedStatements.MAX_KEPT_LENGTH) {
+            try (PreparedStatement once = statements.prepareOnce(parsed.sql())) {
+                return execute(once, parsed, maxReturned);
+            }
+        }
+        PreparedStatement kept = statements.get(parsed.sql());
+        try {
+            return execute(kept, parsed, maxReturned);
+        } finally {
+            statements.forgetParameters(parsed.sql(), kept);
+        }
+    }
+
+    private static Executed execute(PreparedStatement prepared, ParsedStatement parsed, int maxReturned)
+            throws SQLException {
+        parsed.bind(prepared);
+        if (!prepared.execute()) {
+            return new Executed(prepared.getLargeUpdateCount(), List.of());
+        }
+        // RETURNING: one row per changed row, and SQLite completes the statement when all are read
+        try (ResultSet rows = prepared.getResultSet()) {
+            List<Row> returned = read(
+                    rows,
+                    maxReturned,
+                    () -> "the RETURNING clauses of the transaction return more than " + MAX_RETURNED_ROWS
+                            + " rows: return fewer, or use several transactions");
+            return new Executed(returned.size(), returned);
+        }
+    }
+
+    /**
+     * Runs a query.
+     *
+     * @throws CorrosionException if it is another statement, or its parameters do not match
+     */
+    public static List<Row> query(Connection connection, Statement statement) throws SQLException {
+        return query(connection, statement, Integer.MAX_VALUE);
+    }
+
+    /**
+     * Runs a query whose result must fit into memory.
+     *
+     * @param maxRows maximum number of rows; reading stops there
+     * @throws CorrosionException if the result has more rows, it is another statement, or its parameters do not match
+     */
+    public static List<Row> query(Connection connection, Statement statement, int maxRows) throws SQLException {
+        List<Row> result = new ArrayList<>();
+        forEachRow(
+                connection,
+                statement,
+                addTo(result, maxRows, () -> "the result has more than " + maxRows + " rows: add a WHERE or a LIMIT"));
+        return result;
+    }
+
+    /** Runs a query and passes on each row. */
+    public static void forEachRow(Connection connection, Statement statement, Consumer<Row> action)
+            throws SQLException {
+        ParsedStatement parsed = ParsedStatement.parse(statement).withUuidForms();
+        parsed.requireQuery();
+        try (PreparedStatement prepared = connection.prepareStatement(parsed.sql())) {
+            parsed.bind(prepared);
+            try (ResultSet rows = prepared.executeQuery()) {
+                read(rows, action);
+            }
+        }
+    }
+
+    /**
+     * Returns the query with numbered parameters only, after the checks of {@link #query}.
+     *
+     * @throws CorrosionException if it is another statement, or its parameters do not match
+     */
+    public static Statement requireQuery(Statement statement) {
+        ParsedStatement parsed = ParsedStatement.parse(statement);
+        parsed.requireQuery();
+        return new Statement(parsed.sql(), parsed.values(), Map.of());
+    }
+
+    private static List<Row> read(ResultSet rows, int maxRows, Supplier<String> tooMany) throws SQLException {
+        List<Row> result = new ArrayList<>();
+        read(rows, addTo(result, maxRows, tooMany));
+        return result;
+    }
+
+    private static Consumer<Row> addTo(List<Row> result, int maxRows, Supplier<String> tooMany) {
+        long[] bytes = {0};
+        HeapMeter meter = new HeapMeter();
+        return row -> {
+            if (result.size() == maxRows) {
+                throw new CorrosionException(tooMany.get());
+            }
+            long size = ResultBytes.of(row);
+            meter.allocated(size);
+            bytes[0] += size;
+            if (bytes[0] > ResultBytes.MAX) {
+                throw new CorrosionException(ResultBytes.tooLarge(ResultBytes.MAX));
+            }
+            result.add(row);
+        };
+    }
+
+    private static void read(ResultSet rows, Consumer<Row> action) throws SQLException {
+        ResultSetMetaData meta = rows.getMetaData();
+        List<String> columns = new ArrayList<>();
+        for (int i = 1; i <= meta.getColumnCount(); i++) {
+            columns.add(meta.getColumnLabel(i));
+        }
+        columns = List.copyOf(columns);
+        while (rows.next()) {
+            HeapMeter meter = new HeapMeter();
+            @Nullable Object[] values = new @Nullable Object[columns.size()];
+            for (int i = 0; i < values.length; i++) {
+                values[i] = SqlValues.read(rows, i + 1, meter);
+            }
+            action.accept(Row.of(columns, values));
+        }
+    }
+}

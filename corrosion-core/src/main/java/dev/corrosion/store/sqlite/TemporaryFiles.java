@@ -1,0 +1,85 @@
+package dev.corrosion.store.sqlite;
+
+import dev.corrosion.sql.SqlNames;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses the directory of SQLite's temporary files, which hold rollback data of statements and large sorts. SQLite
+ * tries fixed directories, none of which is writable in a container with a read-only root. The files are then placed
+ * beside the database. The setting applies to the whole process, so it is changed only if SQLite would find no
+ * directory.
+ */
+final class TemporaryFiles {
+
+    private static final Logger log = LoggerFactory.getLogger(TemporaryFiles.class);
+
+    private TemporaryFiles() {}
+
+    /**
+     * Ensures that there is a directory for temporary files.
+     *
+     * @param directory that of the database being opened
+     */
+    static void prepare(Connection connection, Path directory) throws SQLException {
+        if (File.separatorChar == '\\') {
+            return; // Windows has a directory for each user
+        }
+        prepare(connection, directory, defaults());
+    }
+
+    /**
+     * Ensures that there is a directory for temporary files.
+     *
+     * @param defaults directories that SQLite tries
+     */
+    static synchronized void prepare(Connection connection, Path directory, List<String> defaults) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            String set = current(statement);
+            if (set != null && isUsable(set)) {
+                return;
+            }
+            boolean found = defaults.stream().anyMatch(TemporaryFiles::isUsable);
+            if (!found) {
+                log.info("No default directory for temporary files is writable; SQLite uses {}", directory);
+                set(statement, directory.toString());
+            } else if (set != null) {
+                set(statement, ""); // the configured directory was deleted
+            }
+        }
+    }
+
+    static @Nullable String current(Statement statement) throws SQLException {
+        try (ResultSet row = statement.executeQuery("PRAGMA temp_store_directory")) {
+            String set = row.next() ? row.getString(1) : null;
+            return set == null || set.isEmpty() ? null : set;
+        }
+    }
+
+    static void set(Statement statement, String directory) throws SQLException {
+        statement.execute("PRAGMA temp_store_directory = " + SqlNames.literal(directory));
+    }
+
+    /** Returns the directories that SQLite tries, in this order. */
+    private static List<String> defaults() {
+        return Stream.of(System.getenv("SQLITE_TMPDIR"), System.getenv("TMPDIR"), "/var/tmp", "/usr/tmp", "/tmp", ".")
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static boolean isUsable(String directory) {
+        Path path = Path.of(directory);
+        return Files.isDirectory(path) && Files.isWritable(path) && Files.isExecutable(path);
+    }
+}

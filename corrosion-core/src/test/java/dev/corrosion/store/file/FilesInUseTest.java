@@ -1,0 +1,289 @@
+package dev.corrosion.store.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.corrosion.CorrosionException;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
+import dev.corrosion.internal.FileMode;
+import dev.corrosion.store.TestDatabase;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
+
+/** Acknowledged writes survive a crash, whatever applications, tools and people do with the files meanwhile. */
+@Needs(Capability.INODES)
+class FilesInUseTest {
+
+    private final Path directory;
+    private final Path file;
+
+    FilesInUseTest(@TempDir(factory = TempDirFactory.Standard.class) Path directory) {
+        this.directory = directory;
+        this.file = directory.resolve("data").resolve("app.db");
+    }
+
+    /** Counts rows with a program that takes itself for the last user if the locks of the node are missing. */
+    private long countOutside() throws SQLException, IOException {
+        try {
+            Process shell = new ProcessBuilder("sqlite3", file.toString(), "SELECT count(*) FROM t")
+                    .redirectErrorStream(true)
+                    .start();
+            return Long.parseLong(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip());
+        } catch (IOException e) {
+            return countInThisProcess(); // sqlite3 is not installed
+        }
+    }
+
+    /** Counts rows with the driver, which keeps the WAL if its index is in use. */
+    private long countInThisProcess() throws SQLException {
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT count(*) FROM t")) {
+            return row.getLong(1);
+        }
+    }
+
+    private void requireRows(long count) {
+        try (TestDatabase test = new TestDatabase(file)) {
+            assertThat(test.values())
+                    .isEqualTo(LongStream.rangeClosed(1, count).boxed().toList());
+            assertThat(test.damage()).isEmpty();
+        }
+    }
+
+    @Test
+    void survivesReadsOfTheFileByTheApplicationAndAnotherProgram() throws Exception {
+        int rounds = 30; // the other program runs before or after the locks are renewed
+        try (OtherProcess node = new OtherProcess(file)) {
+            for (int i = 1; i <= rounds; i++) {
+                assertThat(node.tell("read")).isEqualTo("read");
+                assertThat(i % 3 == 0 ? countInThisProcess() : countOutside()).isEqualTo(i - 1);
+                assertThat(node.tell("insert " + i)).isEqualTo("inserted " + i);
+                assertThat(node.tell("count")).isEqualTo("" + i);
+            }
+            assertThat(node.tell("failure")).isEqualTo("none");
+            node.kill();
+        }
+        requireRows(rounds);
+    }
+
+    @Tag("long")
+    @Test
+    void survivesCopiesOfTheDirectoryByTheApplication() throws Exception {
+        int rounds = 20;
+        try (OtherProcess node = new OtherProcess(file)) {
+            for (int i = 1; i <= rounds; i++) {
+                assertThat(node.tell("copy " + directory.resolve("copy" + i))).isEqualTo("copied");
+                assertThat(i % 3 == 0 ? countInThisProcess() : countOutside()).isEqualTo(i - 1);
+                assertThat(node.tell("insert " + i)).isEqualTo("inserted " + i);
+                assertThat(node.tell("count")).isEqualTo("" + i);
+            }
+            node.kill();
+        }
+        requireRows(rounds);
+    }
+
+    /** The file grows between two checkpoints, which SQLite does without a new change counter in the header. */
+    @Test
+    void survivesRepeatedCheckpointsOfAnotherProgram() throws Exception {
+        try (TestDatabase test = new TestDatabase(file);
+                Connection other = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement checkpoint = other.createStatement()) {
+            for (int round = 1; round <= 5; round++) {
+                String grow = "INSERT INTO large (bytes) VALUES (zeroblob(100000))";
+                test.database
+                        .write(connection -> {
+                            TestDatabase.run(connection, grow);
+                            return true;
+                        })
+                        .join();
+                checkpoint.execute("PRAGMA wal_checkpoint(PASSIVE)");
+                test.database.write(test.insert(round)).join();
+            }
+
+            assertThat(test.values()).containsExactly(1L, 2L, 3L, 4L, 5L);
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void survivesForeignReadsUnderHeavyWrites() throws Exception {
+        Path acknowledged = directory.resolve("acknowledged");
+        try (OtherProcess node = new OtherProcess(file)) {
+            assertThat(node.tell("stream " + acknowledged)).isEqualTo("streaming");
+            long before = 0;
+            for (int i = 1; i <= 60; i++) {
+                assertThat(node.tell("read")).isEqualTo("read");
+                long seen = countOutside();
+                assertThat(seen).isGreaterThanOrEqualTo(before);
+                before = seen;
+            }
+            assertThat(node.tell("failure")).isEqualTo("none");
+            node.kill();
+        }
+        List<String> lines = Files.readAllLines(acknowledged);
+        try (TestDatabase test = new TestDatabase(file)) {
+            assertThat(test.damage()).isEmpty();
+            assertThat((long) test.values().size())
+                    .isGreaterThanOrEqualTo(lines.size())
+                    .isGreaterThan(100);
+        }
+    }
+
+    @Test
+    void restoresADeletedWal() throws IOException {
+        try (TestDatabase test = new TestDatabase(file)) {
+            test.database.write(test.insert(1)).join();
+            Files.delete(file.resolveSibling("app.db-wal"));
+            Files.delete(file.resolveSibling("app.db-shm"));
+            test.database.write(test.insert(2)).join();
+            assertThat(file.resolveSibling("app.db-wal")).exists();
+            Files.delete(file.resolveSibling("app.db-wal"));
+            await().until(() -> Files.exists(file.resolveSibling("app.db-wal"))); // restored without a write
+            assertThat(test.values()).containsExactly(1L, 2L);
+        }
+        requireRows(2);
+        try (Stream<Path> left = Files.list(Objects.requireNonNull(file.getParent()))) {
+            assertThat(left.map(one -> one.getFileName().toString()))
+                    .containsExactlyInAnyOrder("app.db", "app.db.gate", "app.db.lock");
+        }
+    }
+
+    @Test
+    void savesTheContentWhenTheFileIsReplaced() throws Exception {
+        try (TestDatabase test = new TestDatabase(file)) {
+            test.database.write(test.insert(1)).join();
+            Path backup = directory.resolve("backup");
+            TestDatabase.copyFile(file, backup);
+            test.database.write(test.insert(2)).join();
+
+            Files.move(backup, file, StandardCopyOption.REPLACE_EXISTING);
+            requireEnd(test, "replaced by another file", "saved in " + file + ".saved-1", "Restart the node");
+            assertThat(test.values()).as("reads go on").contains(1L, 2L);
+        }
+        requireRows(1);
+        requireSaved(1, 2);
+    }
+
+    @Test
+    void savesTheContentWhenTheFileIsMoved() throws Exception {
+        try (TestDatabase test = new TestDatabase(file)) {
+            test.database.write(test.insert(1)).join();
+            Files.move(file, directory.resolve("elsewhere"));
+            await().until(() -> test.database.writerFailure().isPresent());
+            requireEnd(test, "deleted or moved", "saved in " + file + ".saved-1");
+            assertThat(file).doesNotExist();
+        }
+        requireSaved(1);
+    }
+
+    /** Requires these rows in the saved file; it may also contain a write that was rejected. */
+    private void requireSaved(long... values) throws IOException {
+        assertThat(FileMode.of(file.resolveSibling("app.db.saved-1"))).isEqualTo(FileMode.PRIVATE);
+        Files.move(file.resolveSibling("app.db.saved-1"), file, StandardCopyOption.REPLACE_EXISTING);
+        try (TestDatabase test = new TestDatabase(file)) {
+            assertThat(test.values()).containsAll(LongStream.of(values).boxed().toList());
+            assertThat(test.damage()).isEmpty();
+        }
+    }
+
+    @Test
+    void doesNotPreventTheDeletionOfTheDirectory() throws Exception {
+        try (TestDatabase test = new TestDatabase(file)) {
+            test.database.write(test.insert(1)).join();
+            Path data = Objects.requireNonNull(file.getParent());
+            try (Stream<Path> files = Files.list(data)) {
+                for (Path one : files.toList()) {
+                    Files.delete(one);
+                }
+            }
+            Files.delete(data);
+            requireEnd(test, "Its directory was deleted, too");
+            assertThat(data).doesNotExist();
+        }
+    }
+
+    @Test
+    void keepsAnOlderCopyThatWasWrittenIntoTheFile() throws Exception {
+        // a copy by SQLite, and one of the bytes after the node's last checkpoint
+        for (boolean bySqlite : new boolean[] {true, false}) {
+            Files.deleteIfExists(file);
+            Path backup = directory.resolve("backup" + bySqlite);
+            try (TestDatabase test = new TestDatabase(file)) {
+                test.database.write(test.insert(1)).join();
+            }
+            if (bySqlite) {
+                TestDatabase.copyFile(file, backup);
+            } else {
+                Files.copy(file, backup);
+            }
+            try (TestDatabase test = new TestDatabase(file)) {
+                test.database.write(test.insert(2)).join();
+            }
+            try (TestDatabase test = new TestDatabase(file)) {
+                test.database.write(test.insert(3)).join();
+                Files.write(file, Files.readAllBytes(backup)); // like cp
+                requireEnd(test, "another database was copied over the file", "Restart the node");
+            }
+            assertThat(file).hasSameBinaryContentAs(backup);
+            requireRows(1);
+        }
+    }
+
+    private static void requireEnd(TestDatabase test, String... message) {
+        assertThatThrownBy(() -> test.database.write(test.insert(100)).join())
+                .hasCauseInstanceOf(CorrosionException.class)
+                .satisfies(e -> assertThat(e.getMessage()).contains(message));
+        await().until(() -> test.database.writerFailure().isPresent());
+        assertThat(test.database.writerFailure()).get().asString().contains(message);
+    }
+
+    @Test
+    void renewsADroppedLockAgainstOtherNodes() throws Exception {
+        try (OtherProcess node = new OtherProcess(file)) {
+            assertThat(node.tell("copy " + directory.resolve("copy"))).isEqualTo("copied");
+            assertThat(node.tell("insert 1")).isEqualTo("inserted 1");
+            await().pollInSameThread().untilAsserted(() -> assertThatThrownBy(() -> new TestDatabase(file).close())
+                    .hasMessageContaining("open in another node"));
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void endsWhenAnotherNodeHasTakenTheLock() throws Exception {
+        try (OtherProcess node = new OtherProcess(file)) {
+            for (int attempt = 0; node.tell("failure").equals("none"); attempt++) {
+                assertThat(attempt).isLessThan(50);
+                assertThat(node.tell("copy " + directory.resolve("copy" + attempt)))
+                        .isEqualTo("copied");
+                try (TestDatabase other = new TestDatabase(file)) { // before the lock is renewed
+                    other.database.write(other.insert(1)).join();
+                    await().until(() -> !node.tell("failure").equals("none"));
+                } catch (CorrosionException e) {
+                    assertThat(e).hasMessageContaining("open in another node"); // the lock was renewed in time
+                }
+            }
+            assertThat(node.tell("failure")).contains("another node or process has opened the database");
+            assertThat(node.tell("insert 2")).contains("nothing can be written until the node is restarted");
+        }
+        requireRows(1);
+    }
+}

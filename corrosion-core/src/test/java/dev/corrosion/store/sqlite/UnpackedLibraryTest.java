@@ -1,0 +1,65 @@
+package dev.corrosion.store.sqlite;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.corrosion.store.file.FileCheck;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.sqlite.SQLiteJDBCLoader;
+
+class UnpackedLibraryTest {
+
+    @ParameterizedTest
+    @CsvSource({"open, java.io.tmpdir", "check, org.sqlite.tmpdir"})
+    void killedProcessLeavesNoLibraryAndKeepsThoseOfOthers(String firstUse, String property, @TempDir Path directory)
+            throws IOException {
+        assumeTrue(Files.isReadable(Path.of("/proc/self/maps")));
+        // Not in the directory of the test, which may be in memory that is mounted with noexec.
+        Path temporary = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "unpacked");
+        String other = "sqlite-" + SQLiteJDBCLoader.getVersion() + "-" + UUID.randomUUID() + "-libsqlitejdbc.so";
+        List<Path> ofOthers = List.of(
+                Files.createFile(temporary.resolve(other)), Files.createFile(temporary.resolve(other + ".lck")));
+        Path log = directory.resolve("log");
+
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-D" + property + "=" + temporary,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        UnpackedLibraryTest.class.getName(),
+                        firstUse,
+                        Files.createFile(directory.resolve("empty.db")).toString())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+
+        assertThat(process.onExit().join().exitValue())
+                .as(Files.readString(log))
+                .isZero();
+        try (Stream<Path> left = Files.list(temporary)) {
+            assertThat(left).containsExactlyInAnyOrderElementsOf(ofOthers);
+        }
+    }
+
+    /** Ends as by a kill, without the hooks with which the driver deletes its files. */
+    public static void main(String[] args) throws SQLException {
+        Path file = Path.of(args[1]);
+        try (Connection connection =
+                args[0].equals("open") ? ConnectionFactory.openReader(file, 0) : FileCheck.openWithoutWal(file)) {
+            connection.createStatement().execute("SELECT 1");
+            Runtime.getRuntime().halt(0);
+        }
+    }
+}

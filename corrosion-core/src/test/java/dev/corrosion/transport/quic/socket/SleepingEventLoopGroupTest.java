@@ -1,0 +1,38 @@
+package dev.corrosion.transport.quic.socket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.DefaultSelectStrategyFactory;
+import io.netty.channel.SelectStrategy;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.nio.channels.spi.SelectorProvider;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class SleepingEventLoopGroupTest {
+
+    private static final int TIMERS = 50;
+
+    @Test
+    void loopSleepsUntilItsTimerIsDue() throws Exception {
+        AtomicInteger turns = new AtomicInteger();
+        SelectStrategy counting = (select, hasTasks) -> {
+            turns.incrementAndGet();
+            return DefaultSelectStrategyFactory.INSTANCE.newSelectStrategy().calculateStrategy(select, hasTasks);
+        };
+        var group = new SleepingEventLoopGroup(
+                new DefaultThreadFactory("sleeping", true),
+                NioIoHandler.newFactory(SelectorProvider.provider(), () -> counting));
+        try {
+            for (int i = 0; i < TIMERS; i++) {
+                group.schedule(() -> {}, 1450, TimeUnit.MICROSECONDS).get();
+            }
+            // One turn takes the timer over and one waits for it. Netty may wake itself up once more after each.
+            assertThat(turns).hasValueBetween(1, 5 * TIMERS);
+        } finally {
+            group.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+        }
+    }
+}
