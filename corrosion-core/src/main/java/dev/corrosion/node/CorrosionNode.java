@@ -25,12 +25,9 @@ import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.replica.Replica;
-import dev.corrosion.internal.ClusterExit;
-import dev.corrosion.internal.IncidentLog;
-import dev.corrosion.internal.RenewableIdentity;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.SpooledRows;
-import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.jdbc.DataSources;
 import dev.corrosion.node.antientropy.AntiEntropy;
 import dev.corrosion.node.antientropy.SyncServer;
@@ -88,8 +85,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
 /** A running node: creates its components in the order of their dependencies, connects them, and closes them in reverse order. */
-final class CorrosionNode
-        implements Corrosion, WriteSubmitter, ClusterExit, IncidentLog, RenewableIdentity, SpooledRows.Source {
+final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Source {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionNode.class);
 

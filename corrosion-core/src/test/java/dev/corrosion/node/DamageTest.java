@@ -10,7 +10,7 @@ import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
-import dev.corrosion.internal.RenewableIdentity;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.DiskDamage;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ class DamageTest {
             cluster.stop(b);
             Corrosion damaged = cluster.start("b");
             CompletableFuture<Boolean> due = new CompletableFuture<>();
-            ((RenewableIdentity) damaged).whenRenewalIsDue(() -> due.complete(true));
+            ((NodeInternals) damaged).whenRenewalIsDue(() -> due.complete(true));
 
             long page = damaged.query(Statement.of(
                             "SELECT max(pageno) AS p FROM dbstat WHERE name = 'todo' AND pagetype = 'leaf'"))

@@ -8,7 +8,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
-import dev.corrosion.internal.WriteSubmitter;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.sql.SkipTriggers;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -90,7 +90,7 @@ class SkipTriggersTest {
             holdsTheWriter.setAutoCommit(false);
             holdsTheWriter.createStatement().executeUpdate("DELETE FROM log");
             written = CompletableFuture.supplyAsync(() -> transactions.stream()
-                            .map(WriteSubmitter.of(node)::submit)
+                            .map(NodeInternals.of(node)::submit)
                             .toList())
                     .join();
             holdsTheWriter.commit();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.SyncState;
-import dev.corrosion.internal.RenewableIdentity;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.DiskDamage;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -258,7 +258,7 @@ class DamagedDiskTest {
         fillBoth();
         ActorId id = a.process().node().actorId();
         AtomicBoolean reopened = new AtomicBoolean();
-        ((RenewableIdentity) a.process().node().corrosion()).whenRenewalIsDue(() -> reopened.set(true));
+        ((NodeInternals) a.process().node().corrosion()).whenRenewalIsDue(() -> reopened.set(true));
 
         a.process().database().endWrites("malformed");
         a.process().database().damageSigns().report(SqlErrors.damage("malformed"));

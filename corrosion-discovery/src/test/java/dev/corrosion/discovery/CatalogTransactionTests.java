@@ -7,7 +7,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.catalog.LiveCatalog;
-import dev.corrosion.internal.WriteSubmitter;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.spring.LiveStreams;
 import java.nio.file.Path;
 import java.util.List;
@@ -64,7 +64,7 @@ class CatalogTransactionTests {
                 .build())) {
             assertThat(node.status().tables())
                     .filteredOn(
-                            table -> WriteSubmitter.of(node).hasPriority(List.of(Statement.of("DELETE FROM " + table))))
+                            table -> NodeInternals.of(node).hasPriority(List.of(Statement.of("DELETE FROM " + table))))
                     .containsExactlyInAnyOrder("machines", "services", "checks", "traffic_rules");
         }
     }

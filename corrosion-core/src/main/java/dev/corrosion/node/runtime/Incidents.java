@@ -22,7 +22,7 @@ public final class Incidents {
         this.clock = clock;
     }
 
-    /** See {@link dev.corrosion.internal.IncidentLog}. */
+    /** See {@link dev.corrosion.internal.NodeInternals#reportIncident}. */
     public void report(String subject, String text) {
         bySubject.put(subject, new Incident(clock.instant().truncatedTo(ChronoUnit.SECONDS), text));
     }

@@ -6,8 +6,8 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
-import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.sql.MemberQueries;
 import java.time.Duration;
@@ -127,7 +127,7 @@ final class CatalogFeed {
 
     private Flux<RowChanges> instances() {
         // Only a node in this process reports the end of a step.
-        return hasAllNamespaces() && corrosion instanceof WriteSubmitter
+        return hasAllNamespaces() && NodeInternals.offeredBy(corrosion)
                 ? JoinedRows.subscribe(
                         corrosion,
                         FixedQuery.select("instance_id, " + ALL_COLUMNS, "services")

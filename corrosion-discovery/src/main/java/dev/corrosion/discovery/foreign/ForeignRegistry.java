@@ -4,7 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.WriteResult;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.catalog.SteadyClock;
-import dev.corrosion.internal.IncidentLog;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import java.time.Clock;
 import java.time.Duration;
@@ -174,8 +174,7 @@ public final class ForeignRegistry implements SmartLifecycle {
     @Override
     public synchronized void start() {
         if (!running) {
-            String formerId = local.start(
-                    corrosion.status(), corrosion instanceof IncidentLog node ? node : (subject, text) -> {});
+            String formerId = local.start(corrosion.status(), NodeInternals.of(corrosion));
             publisher.start();
             // The first lookups should find the rows of this run.
             published().onErrorComplete().take(Duration.ofSeconds(5)).toFuture().join();

@@ -4,7 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.discovery.foreign.ForeignRegistry.CheckState;
 import dev.corrosion.discovery.foreign.RegistrationFiles.Owner;
-import dev.corrosion.internal.IncidentLog;
+import dev.corrosion.internal.NodeInternals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -208,7 +208,7 @@ public final class LocalServices {
     }
 
     /** Continues with the registrations of the last run, and returns the ID that the node had in it. */
-    synchronized String start(NodeStatus node, IncidentLog incidents) {
+    synchronized String start(NodeStatus node, NodeInternals incidents) {
         follow(node);
         files = new RegistrationFiles(node.database(), services.values());
         RegistrationFiles.Stored stored = files.read();

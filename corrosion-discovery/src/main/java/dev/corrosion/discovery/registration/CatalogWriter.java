@@ -13,7 +13,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.internal.AddressText;
-import dev.corrosion.internal.ClusterExit;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.NodeLifecycle;
 import dev.corrosion.sql.FixedQuery;
@@ -227,7 +227,7 @@ final class CatalogWriter {
 
     /** Takes all instances of the application's own node out without a write, if it is being closed. Returns whether it did. */
     boolean leaveCluster() {
-        return corrosion instanceof ClusterExit node && node.leaveCluster();
+        return NodeInternals.of(corrosion).leaveCluster();
     }
 
     /** Returns when the current run of this node started, in milliseconds since the epoch. */

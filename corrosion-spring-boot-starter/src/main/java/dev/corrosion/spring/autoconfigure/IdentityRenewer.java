@@ -1,6 +1,5 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.internal.RenewableIdentity;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
 import java.time.Duration;
@@ -40,15 +39,15 @@ final class IdentityRenewer implements ApplicationListener<ApplicationEvent> {
         this.context = context;
     }
 
-    <T extends RenewableIdentity> T watch(T node) {
-        if (node instanceof RestartableCorrosion restartable) {
-            nodes.add(restartable);
-        }
-        node.whenRenewalIsDue(() -> {
-            due.set(true);
-            renewInBackground();
-        });
+    RestartableCorrosion watch(RestartableCorrosion node) {
+        nodes.add(node);
+        node.whenRenewalIsDue(this::requestRenewal);
         return node;
+    }
+
+    void requestRenewal() {
+        due.set(true);
+        renewInBackground();
     }
 
     @Override

@@ -10,7 +10,6 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.TableUpdate;
-import dev.corrosion.internal.RenewableIdentity;
 import dev.corrosion.spring.Change;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
@@ -65,7 +64,7 @@ class RenewedStreamsTests {
     private static void renew(ConfigurableApplicationContext context) {
         AtomicBoolean restarted = new AtomicBoolean();
         context.addApplicationListener(event -> restarted.compareAndSet(false, event instanceof ContextRestartedEvent));
-        context.getBean(IdentityRenewer.class).<RenewableIdentity>watch(Runnable::run);
+        context.getBean(IdentityRenewer.class).requestRenewal();
         await().untilTrue(restarted);
     }
 

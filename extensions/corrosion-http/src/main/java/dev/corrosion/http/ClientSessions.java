@@ -5,7 +5,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Operation;
-import dev.corrosion.internal.WriteSubmitter;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.ReadAccess;
@@ -53,7 +53,7 @@ final class ClientSessions implements AutoCloseable {
     }
 
     private Workers writersFor(List<Statement> statements) {
-        return WriteSubmitter.of(corrosion).hasPriority(statements) ? priorityWriters : writers;
+        return NodeInternals.of(corrosion).hasPriority(statements) ? priorityWriters : writers;
     }
 
     ClientSession open(Caller caller, ClientSession.Output output) {

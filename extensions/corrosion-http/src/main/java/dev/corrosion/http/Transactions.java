@@ -6,7 +6,7 @@ import dev.corrosion.OverloadedException;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
-import dev.corrosion.internal.WriteSubmitter;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.RefusedException;
@@ -79,7 +79,7 @@ final class Transactions {
     private @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
         CompletableFuture<WriteResult> written = null;
         try {
-            written = WriteSubmitter.of(corrosion).submit(statements);
+            written = NodeInternals.of(corrosion).submit(statements);
         } finally {
             if (written == null) {
                 direct.release();

@@ -13,7 +13,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.client.protocol.ClientMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.protocol.SessionCodec;
-import dev.corrosion.internal.WriteSubmitter;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.access.Caller;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ class StalledSessionTests {
 
     private static final long PATIENCE_MILLIS = 120_000;
 
-    private final Corrosion corrosion = mock(withSettings().extraInterfaces(WriteSubmitter.class));
+    private final Corrosion corrosion = mock(withSettings().extraInterfaces(NodeInternals.class));
 
     @Test
     void waitsForClientsThatMayHaveGivenUpOnThisAgent() {
@@ -71,8 +71,8 @@ class StalledSessionTests {
         WriteResult result = mock();
         when(corrosion.write(bulk)).thenAnswer(call -> written.join());
         when(corrosion.write(left(2))).thenReturn(result);
-        when(WriteSubmitter.of(corrosion).hasPriority(List.of(left(1)))).thenReturn(true);
-        when(WriteSubmitter.of(corrosion).hasPriority(List.of(left(2)))).thenReturn(true);
+        when(NodeInternals.of(corrosion).hasPriority(List.of(left(1)))).thenReturn(true);
+        when(NodeInternals.of(corrosion).hasPriority(List.of(left(2)))).thenReturn(true);
         try (ClientSessions sessions = new ClientSessions(corrosion, mock())) {
             for (int i = 0; i < Workers.THREADS; i++) {
                 sessions.execute(Caller.TRUSTED, new Operation.Write(List.of(bulk), null))

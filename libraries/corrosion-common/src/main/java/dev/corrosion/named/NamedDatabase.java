@@ -3,7 +3,7 @@ package dev.corrosion.named;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
-import dev.corrosion.internal.WriteSubmitter;
+import dev.corrosion.internal.NodeInternals;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +35,7 @@ public record NamedDatabase(
 
     /** Submits a transaction at once, and completes on the scheduler. */
     Mono<Void> write(Corrosion node, List<Statement> statements) {
-        CompletableFuture<WriteResult> submitted = WriteSubmitter.of(node).submit(statements);
+        CompletableFuture<WriteResult> submitted = NodeInternals.of(node).submit(statements);
         if (submitted == null) {
             node.write(statements.toArray(Statement[]::new));
             return Mono.empty();

@@ -23,12 +23,9 @@ import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.ContinuedSubscription;
-import dev.corrosion.internal.ClusterExit;
-import dev.corrosion.internal.IncidentLog;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
-import dev.corrosion.internal.RenewableIdentity;
 import dev.corrosion.internal.SpooledRows;
-import dev.corrosion.internal.WriteSubmitter;
 import dev.corrosion.spring.LiveStreams;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
@@ -64,14 +61,7 @@ import reactor.core.publisher.Sinks;
  * continue with the next one. Subscriptions and updates publish individual changes. They continue too if {@link
  * LiveStreams} ends them. Otherwise they complete when the node is closed, or fail if that is for a new actor ID.
  */
-public final class RestartableCorrosion
-        implements Corrosion,
-                WriteSubmitter,
-                ClusterExit,
-                IncidentLog,
-                RenewableIdentity,
-                SpooledRows.Source,
-                SmartLifecycle {
+public final class RestartableCorrosion implements Corrosion, NodeInternals, SpooledRows.Source, SmartLifecycle {
 
     private final Supplier<Corrosion> opener;
     private final BooleanSupplier endsForGood;
@@ -142,8 +132,8 @@ public final class RestartableCorrosion
     }
 
     private void passOnRenewal() {
-        if (reopen != null && node instanceof RenewableIdentity renewable) {
-            renewable.whenRenewalIsDue(reopen);
+        if (reopen != null) {
+            NodeInternals.of(node).whenRenewalIsDue(reopen);
         }
     }
 
@@ -175,14 +165,12 @@ public final class RestartableCorrosion
 
     @Override
     public boolean leaveCluster() {
-        return endsForGood.getAsBoolean() && node instanceof ClusterExit open && open.leaveCluster();
+        return endsForGood.getAsBoolean() && NodeInternals.of(node).leaveCluster();
     }
 
     @Override
     public void reportIncident(String subject, String text) {
-        if (node instanceof IncidentLog open) {
-            open.reportIncident(subject, text);
-        }
+        NodeInternals.of(node).reportIncident(subject, text);
     }
 
     private void closeNode() {
@@ -245,12 +233,12 @@ public final class RestartableCorrosion
 
     @Override
     public @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
-        return WriteSubmitter.of(current()).submit(statements);
+        return NodeInternals.of(current()).submit(statements);
     }
 
     @Override
     public boolean hasPriority(List<Statement> statements) {
-        return WriteSubmitter.of(node).hasPriority(statements);
+        return NodeInternals.of(node).hasPriority(statements);
     }
 
     @Override

@@ -7,7 +7,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
-import dev.corrosion.internal.WriteSubmitter;
+import dev.corrosion.internal.NodeInternals;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.URI;
@@ -39,7 +39,7 @@ class DirectWriteTests {
         node = TestServer.start(directory);
         Corrosion recording = (Corrosion) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
-                new Class<?>[] {Corrosion.class, WriteSubmitter.class},
+                new Class<?>[] {Corrosion.class, NodeInternals.class},
                 (proxy, method, arguments) -> {
                     if (List.of("submit", "write").contains(method.getName())) {
                         calls.add(method.getName());

@@ -1,0 +1,67 @@
+package dev.corrosion.internal;
+
+import dev.corrosion.Corrosion;
+import dev.corrosion.Statement;
+import dev.corrosion.WriteResult;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node in this process offers the other modules beyond {@link Corrosion}. The client of an agent, a mock and a user's own
+ * implementation offer none of it, and get the default methods.
+ */
+public interface NodeInternals {
+
+    NodeInternals NONE = new NodeInternals() {};
+
+    static NodeInternals of(@Nullable Corrosion node) {
+        return node instanceof NodeInternals internals ? internals : NONE;
+    }
+
+    static boolean offeredBy(Corrosion node) {
+        return !NONE.equals(of(node));
+    }
+
+    /**
+     * Submits a transaction without a thread that waits for it. What {@link Corrosion#write(Statement...)} throws is thrown here
+     * or fails the future.
+     *
+     * @return completes after the commit. Dependent stages run on threads of the database and must not block.
+     *     Null if this node can only write by blocking; nothing was submitted then
+     */
+    default @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
+        return null;
+    }
+
+    /** Returns whether the transaction would pass others that wait for the writer. Does not block or fail. */
+    default boolean hasPriority(List<Statement> statements) {
+        return false;
+    }
+
+    /**
+     * Tells the other members that this node has left, and returns whether it did. That needs no write, so it also works on a full
+     * disk. The node still answers queries, but cannot join again. The node of an application leaves only while the context that
+     * owns it is being closed.
+     */
+    default boolean leaveCluster() {
+        return false;
+    }
+
+    /**
+     * Shows a past failure among the node's warnings for a day, or until the node is closed. Does not block or log.
+     *
+     * @param subject one of a fixed set; a later incident with the same subject replaces this one
+     * @param text what has happened and what to do
+     */
+    default void reportIncident(String subject, String text) {}
+
+    /**
+     * Promises to close and open the node when it needs a new actor ID, because a copy of its database has the same ID or its files
+     * are damaged. Until then the node keeps accepting writes, which it would otherwise refuse.
+     *
+     * @param reopen called at most once for each cause, also if the need arose earlier, and must not block. Not called if the
+     *     configuration names the actor ID
+     */
+    default void whenRenewalIsDue(Runnable reopen) {}
+}
