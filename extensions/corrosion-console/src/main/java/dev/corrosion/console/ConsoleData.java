@@ -52,7 +52,7 @@ final class ConsoleData implements ApiExtension {
                         call -> named.isEmpty()
                                 ? node.answer(call)
                                 : node.answer(call).with("shownDatabase", name).with("namedDatabases", named)),
-                Map.entry("members", new MemberList(status)::answer),
+                Map.entry("members", new MemberList(corrosion, status)::answer),
                 Map.entry("services", services::answer),
                 Map.entry("instances", instances::answer),
                 Map.entry("tables", tables::answer),

@@ -15,14 +15,14 @@ record InstanceList(Database database) {
 
     private static final String QUERY = String.format(Locale.ROOT, """
             SELECT s.instance_id, s.namespace, s.service, s.host, s.port, s.zone, s.version,
-                coalesce(n.name, s.node_id) AS node, s.updated_at,
+                coalesce(n.name, s.node_id) AS node, s.node_id, s.updated_at,
                 substr(s.tags, 1, 2001) AS tags, substr(s.metadata, 1, 2001) AS metadata,
                 (SELECT substr(group_concat(c.check_id || ' is ' || lower(c.status)
                         || iif(c.output = '', '', ': ' || c.output), '; '), 1, 2001)
                     FROM checks c WHERE c.instance_id = s.instance_id) AS checks,
                 %s
             FROM service_instances s LEFT JOIN corrosion_members n ON n.id = s.node_id
-            WHERE s.instance_id > ?1 AND (?2 = '' OR s.service = ?2)
+            WHERE s.instance_id > ?1 AND (?2 = '' OR s.service = ?2) AND (?5 = '' OR s.node_id = ?5)
                 AND (?3 = '' OR (NOT s.callable OR s.standing = 'OUT'))
                 AND instr(lower(concat_ws(' ', s.instance_id, s.service, s.host || ':' || s.port, s.zone, s.version, n.name)),
                     lower(?4)) > 0
@@ -31,7 +31,7 @@ record InstanceList(Database database) {
     /** Characters shown of tags, metadata and checks. The query reads one more. */
     private static final int MAX_DETAIL = 2000;
 
-    /** Parameters: {@code after} an ID, {@code service}, {@code only=out}, {@code text}. */
+    /** Parameters: {@code after} an ID, {@code service}, {@code node} by its ID, {@code only=out}, {@code text}. */
     Fields answer(Call call) {
         List<Map<String, @Nullable Object>> rows = database.query(
                 QUERY,
@@ -39,7 +39,8 @@ record InstanceList(Database database) {
                 Page.text(call, "after"),
                 Page.text(call, "service"),
                 Page.text(call, "only"),
-                Page.text(call, "text").strip());
+                Page.text(call, "text").strip(),
+                Page.text(call, "node"));
         return Page.ofQuery(rows, row -> String.valueOf(row.get("id")));
     }
 
@@ -53,6 +54,7 @@ record InstanceList(Database database) {
                 .with("zone", row.getString("zone"))
                 .with("version", row.getString("version"))
                 .with("node", row.getString("node"))
+                .with("nodeId", row.getString("node_id"))
                 .with("standing", callable ? row.getString("standing") : "OUT")
                 .with("reason", CallReason.text(PlainSql.row(row)))
                 .with("tags", detail(row.getString("tags")))

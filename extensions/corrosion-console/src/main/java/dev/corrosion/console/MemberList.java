@@ -1,29 +1,36 @@
 package dev.corrosion.console;
 
+import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.http.ApiExtension.Call;
 import dev.corrosion.internal.AddressText;
+import dev.corrosion.sql.MemberQueries;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code members}: the other nodes of the cluster, those that do not answer first. */
-record MemberList(Supplier<NodeStatus> source) {
+/** {@code members}: all nodes of the cluster including this one, those that do not answer first. */
+record MemberList(Corrosion corrosion, Supplier<NodeStatus> source) {
 
     private static final double MILLIS = 1e6;
 
     private static final List<Member.State> ORDER =
             List.of(Member.State.DOWN, Member.State.SUSPECT, Member.State.ALIVE, Member.State.LEFT);
 
+    /** Parameters: {@code from} a position, {@code id} of a single member, {@code text}. */
     Fields answer(Call call) {
         NodeStatus status = source.get();
-        List<Member> members = status.members().stream()
+        String id = Page.text(call, "id");
+        List<Member> members = Stream.concat(Stream.of(self(status)), status.members().stream())
+                .filter(member -> id.isEmpty() || member.id().toString().equals(id))
                 .filter(member -> Page.matches(
                         call,
                         member.name(),
@@ -38,6 +45,24 @@ record MemberList(Supplier<NodeStatus> source) {
         return Page.of(members, call, member -> view(member, status));
     }
 
+    private Member self(NodeStatus status) {
+        // The status lacks the region of this node. This query is answered from memory, even if the disk fails.
+        String region = corrosion.query(MemberQueries.DETAILS).stream()
+                .filter(row -> status.actorId().toString().equals(row.get("id")))
+                .map(row -> Objects.toString(row.get("region"), ""))
+                .findAny()
+                .orElse("");
+        return new Member(
+                status.actorId(),
+                status.name(),
+                region,
+                status.address(),
+                Member.State.ALIVE,
+                0,
+                status.startedAt(),
+                status.software());
+    }
+
     private static String state(Member member) {
         return member.state().name().toLowerCase(Locale.ROOT);
     }
@@ -49,6 +74,7 @@ record MemberList(Supplier<NodeStatus> source) {
         return new Fields()
                 .with("id", member.id().toString())
                 .with("name", member.name())
+                .with("self", member.id().equals(status.actorId()))
                 .with("region", member.region())
                 .with("address", AddressText.numeric(member.address()))
                 .with("state", state(member))

@@ -41,9 +41,15 @@ record NodeView(Supplier<NodeStatus> source, Supplier<SyncState> state, ServiceL
                 .with(
                         "present",
                         1 + status.members().stream().filter(Member::isPresent).count())
+                .with(
+                        "left",
+                        status.members().stream()
+                                .filter(member -> member.state() == Member.State.LEFT)
+                                .count())
                 .with("versions", status.membersBySoftware())
                 .with("missing", status.missingVersions())
                 .with("lagMillis", activity.replicationLag().toNanos() / MILLIS)
+                .with("available", state.get().unavailable().isEmpty())
                 .with("synced", state.get().hasCaughtUp())
                 .with("current", state.get().isCurrent())
                 .with("state", state.get().phase().name())

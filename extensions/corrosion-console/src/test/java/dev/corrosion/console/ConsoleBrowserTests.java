@@ -97,12 +97,13 @@ class ConsoleBrowserTests {
                 "INSERT INTO prices VALUES ('" + MARKUP
                         + "', '=1+2', -3.5, x'00ff'), ('tea', '-7', 9007199254740993, NULL)",
                 "INSERT INTO services (instance_id, service, node_id, node_started, host, port, status, status_detail)"
-                        + " SELECT 'pay:1', 'payments', node_id, node_started, '10.0.0.7', 8080, 'DOWN', 'db: connection refused'"
+                        + " SELECT 'pay:1', 'payments', node_id, node_started, '127.0.0.7', 8080, 'DOWN', 'db: connection refused'"
                         + " FROM services WHERE service = 'shop'",
                 "INSERT INTO services (instance_id, service, node_id, host, port, status)"
-                        + " VALUES ('stock:1', 'stock', 'gone', '10.0.0.8', 8080, 'UP')",
-                "UPDATE services SET tags = json_array('<b>eu</b>'), metadata = json_object('rack', 'r7')"
-                        + " WHERE instance_id = 'pay:1'",
+                        + " VALUES ('stock:1', 'stock', 'gone', '127.0.0.8', 8080, 'UP')",
+                "UPDATE services SET tags = json_array('<b>eu</b>'), metadata = json_object('rack', 'r7', '<b>key</b>', '"
+                        + MARKUP + "')" + " WHERE instance_id = 'pay:1'",
+                "UPDATE services SET metadata = json_object('long', '<b>' || hex(zeroblob(1000))) WHERE instance_id = 'stock:1'",
                 "INSERT INTO checks (instance_id, check_id, output) VALUES ('pay:1', 'ping', 'timeout')",
                 "INSERT INTO config (application, key, value) VALUES ('shop', 'greeting', 'hello'), ('shop', 'db.password', 'xyzzy')",
                 "INSERT INTO config (application, profile, key, value)"
@@ -143,7 +144,7 @@ class ConsoleBrowserTests {
         await().until(() -> tab.isTrue("document.querySelector('#login:not([hidden])')"));
         tab.evaluate("document.querySelector('#token').value = " + Tab.quoted(token));
         tab.click("#login .primary");
-        await().until(() -> !tab.text("#verdict").isEmpty());
+        await().until(() -> tab.text("#view").contains("payments"));
     }
 
     /** Waits for the page to change the view first, since the previous one may contain the text too. */
@@ -154,6 +155,12 @@ class ConsoleBrowserTests {
                   location.hash = %1$s;
                 })""".formatted(Tab.quoted(name)));
         await().untilAsserted(() -> assertThat(tab.text("#view")).contains(expected));
+    }
+
+    /** Waits for the empty page, since Chromium refuses to close a tab in the middle of a navigation. */
+    private void leavePage() {
+        tab.navigate("about:blank");
+        await().until(() -> tab.isTrue("location.href === 'about:blank' && document.readyState === 'complete'"));
     }
 
     private void run(String sql, String expected) {
@@ -177,9 +184,12 @@ class ConsoleBrowserTests {
     }
 
     @Test
-    void showsWhatIsWrongFirst() {
+    void opensOnServicesAndLeadsToWhatIsWrong() {
         logIn(TestApplication.TOKEN);
 
+        assertThat(tab.text("#title")).isEqualTo("Services");
+        assertThat(tab.text("#problems")).isEqualTo("(2 problems)");
+        view("overview", "Replication lag");
         assertThat(tab.text("#verdict")).contains("2 problems");
         assertThat(tab.text(".attention"))
                 .contains("Service payments is OUT, so it cannot be called. It reports DOWN: db: connection refused.");
@@ -412,12 +422,13 @@ class ConsoleBrowserTests {
                 "spring.webflux.base-path=/inner",
                 "corrosion.console.path=/tools/corrosion")) {
             tab.navigate(webFlux.address() + "/inner/tools/corrosion");
-            await().until(() -> tab.text("#verdict").equals("All is well"));
+            await().until(() -> !tab.text("#view h1").isEmpty());
+            view("overview", "All is well");
             run("SELECT count(*) AS orders FROM orders", "Live: 1 row");
             webFlux.write("INSERT INTO orders (id) VALUES (1)");
             await().until(() -> tab.text("#sql-result").contains("1"));
             tab.screenshot(TARGET.resolve("console-webflux.png"));
-            tab.navigate("about:blank");
+            leavePage();
         }
     }
 
@@ -425,7 +436,49 @@ class ConsoleBrowserTests {
     void showsTagsMetadataAndChecksAsText() {
         logIn(TestApplication.TOKEN);
         view("instances/payments", "pay:1");
-        assertThat(tab.text("#view")).contains("<b>eu</b>", "rack", "r7", "ping is critical: timeout");
+        assertThat(tab.text("#view")).contains("<b>eu</b>", "ping is critical: timeout");
+        assertThat(tab.text(".metadata tbody").lines()).containsExactly("rack\tr7", "<b>key</b>\t" + MARKUP);
+        assertThat(tab.isTrue("document.querySelector('#view img, #view b')")).isFalse();
+
+        view("instances/stock", "metadata: {\"long\":\"<b>000");
+    }
+
+    @Test
+    void overviewCountsTheMembersOfTheList() {
+        logIn(TestApplication.TOKEN);
+        view("overview", "2 of 2");
+        view("members", "2 found");
+        assertThat(tab.text("#view tbody")).containsSubsequence("shop-1 (this node)", "europe", "shop-2", "america");
+    }
+
+    @Test
+    void nameOfNodeLeadsToItsInstances() {
+        logIn(TestApplication.TOKEN);
+        view("members", "shop-2");
+        tab.click("#view tbody a");
+        await().until(() -> tab.text("#view").contains("pay:1"));
+        assertThat(tab.text("#view")).contains("shop-1 (this node)", "europe").doesNotContain("stock:1");
+        assertThat(tab.checkAccessibility().get("violations")).isEmpty();
+        tab.screenshot(TARGET.resolve("console-member.png"));
+
+        view("instances/stock", "stock:1");
+        tab.click("#view tbody a");
+        await().untilAsserted(() -> assertThat(tab.text("#view")).contains("No member with this ID", "stock:1"));
+    }
+
+    @Test
+    void opensOnOverviewWithoutDiscovery(@TempDir Path own) {
+        try (TestApplication plain = TestApplication.start(
+                WebApplicationType.REACTIVE,
+                TestApplication.Open.class,
+                own,
+                "server.address=127.0.0.1",
+                "corrosion.discovery.enabled=false")) {
+            tab.navigate(plain.address() + "/corrosion");
+            await().until(() -> !tab.text("#view h1").isEmpty());
+            assertThat(tab.text("#verdict")).isNotEmpty();
+            leavePage();
+        }
     }
 
     @Test
@@ -450,18 +503,19 @@ class ConsoleBrowserTests {
         String controls =
                 "[...document.querySelectorAll('a, button, input, select, textarea, summary, [tabindex=\"0\"]')]"
                         + ".filter(e => !e.disabled && e.checkVisibility())";
+        // A refresh replaces the links in lists, so controls are told apart by their position.
+        String note = "reached.add(" + controls + ".indexOf(document.activeElement));";
         int expected = tab.evaluate(controls + ".length").asInt();
         tab.evaluate("document.activeElement.blur(); window.reached = new Set(); scrollTo(0, 0);"
-                + " document.querySelector('.skip').focus(); reached.add(document.activeElement); 0");
+                + " document.querySelector('.skip').focus(); " + note + " 0");
         for (int i = 1; i < expected; i++) {
             tab.press("Tab", 9);
-            assertThat(tab.evaluate(
-                                    "reached.add(document.activeElement); getComputedStyle(document.activeElement).outlineStyle")
+            assertThat(tab.evaluate(note + " getComputedStyle(document.activeElement).outlineStyle")
                             .asString())
                     .as("visible focus")
                     .isEqualTo("solid");
         }
-        assertThat(tab.evaluate(controls + ".filter(e => !reached.has(e)).map(e => e.outerHTML.slice(0, 80))"))
+        assertThat(tab.evaluate(controls + ".filter((e, i) => !reached.has(i)).map(e => e.outerHTML.slice(0, 80))"))
                 .isEmpty();
     }
 }

@@ -26,8 +26,10 @@ export function h(name, properties = {}, ...children) {
 /** Replaces the content of a place, and keeps the focus on the element with the same data-key. */
 export function replace(place, ...children) {
   const key = place.contains(document.activeElement) ? document.activeElement.dataset.key : null;
+  const withKey = () => [...place.querySelectorAll('[data-key]')].filter(element => element.dataset.key === key);
+  const position = key ? withKey().indexOf(document.activeElement) : 0; // several rows may link to the same node
   place.replaceChildren(...children.flat().filter(child => child));
-  if (key) [...place.querySelectorAll('[data-key]')].find(element => element.dataset.key === key)?.focus();
+  if (key) withKey()[position]?.focus();
 }
 
 /** Link to a view of this page; the names may be any text. */
@@ -36,3 +38,6 @@ export const link = (text, view, ...names) =>
 
 /** Text with a symbol for a state, which does not depend on colour alone. */
 export const state = (name, text = name) => h('span', { className: 'state ' + name.toLowerCase() }, text);
+
+/** Entry of a description list. */
+export const pair = (name, value) => h('div', {}, h('dt', {}, name), h('dd', {}, value));

@@ -1,10 +1,11 @@
 import './theme.js';
 import { get, hasToken, setToken } from './api.js';
 import { byId, h } from './dom.js';
+import { plural } from './format.js';
 import { showConfig } from './config.js';
 import { showInstances, showServices } from './services.js';
 import { showListener, showListeners } from './listeners.js';
-import { showMembers } from './members.js';
+import { showMember, showMembers } from './members.js';
 import { showOverview } from './overview.js';
 import { showRows, showTables } from './tables.js';
 import { showSql } from './sql.js';
@@ -16,6 +17,7 @@ const REFRESH_MILLIS = 5000;
 const VIEWS = {
   overview: showOverview,
   members: showMembers,
+  member: showMember,
   services: showServices,
   instances: showInstances,
   tables: showTables,
@@ -27,7 +29,7 @@ const VIEWS = {
   config: showConfig
 };
 
-const PARENTS = { instances: 'services', rows: 'tables', listener: 'listeners' };
+const PARENTS = { member: 'members', instances: 'services', rows: 'tables', listener: 'listeners' };
 
 let node = null; // latest answer about the node
 let current = {};
@@ -56,6 +58,7 @@ function showNode() {
   const problems = node.attention.filter(item => item.level === 'problem').length;
   document.title = `${problems ? `(${problems}) ` : ''}${node.name} · Corrosion`;
   byId('self').replaceChildren(h('span', {}, `${node.name}, ${node.address}`));
+  byId('problems').textContent = problems ? `(${plural(problems, 'problem')})` : '';
   showDatabases();
   byId('forget').hidden = !hasToken();
   byId('login').hidden = true;
@@ -104,10 +107,13 @@ function address() {
   }
 }
 
+/** A node that refuses clients cannot list services, and its overview says why. */
+const firstView = () => (node.available && node.views.includes('services') ? 'services' : 'overview');
+
 /** Opens the view that the address names. */
 async function open() {
   const [name = '', ...parameters] = address();
-  const view = Object.hasOwn(VIEWS, name) ? name : 'overview';
+  const view = Object.hasOwn(VIEWS, name) ? name : firstView();
   for (const link of byId('views').querySelectorAll('a')) {
     if (link.hash === '#' + (PARENTS[view] ?? view)) link.setAttribute('aria-current', 'page');
     else link.removeAttribute('aria-current');

@@ -1,5 +1,5 @@
 import { put } from './api.js';
-import { h, link, replace } from './dom.js';
+import { h, link, pair, replace } from './dom.js';
 import { bytes, count, millis, plural, since, time } from './format.js';
 
 const FULL = 0.5; // share of a queue from which it is worth a look
@@ -40,7 +40,8 @@ const target = ({ name, service }) => (service ? [`Instances of ${service}`, nam
 
 function numbers(node) {
   const facts = [
-    ['Nodes', `${count(node.present)} of ${count(node.members)}`, 'alive or suspect'],
+    ['Members', link(`${count(node.present)} of ${count(node.members)}`, 'members'),
+      'alive or suspect' + (node.left ? `; ${count(node.left)} left the cluster` : '')],
     ['Sync status', node.state, node.missing ? plural(node.missing, 'version') + ' missing'
       : node.lastSync ? `last sync ${since(node.lastSync)} ago` : 'not synced yet'],
     ['Replication lag', node.lagMillis ? millis(node.lagMillis) : '–', node.lagMillis ? 'p99 of recent changes' : 'no recent changes'],
@@ -64,8 +65,6 @@ function details(node) {
       pair('Database file', node.database),
       pair('Node ID', node.id)));
 }
-
-const pair = (name, value) => h('div', {}, h('dt', {}, name), h('dd', {}, value));
 
 const timings = latencies => h('div', { className: 'scroll', role: 'region', 'aria-label': 'Latencies', tabIndex: 0 }, h('table', {},
   h('caption', { className: 'visually-hidden' }, 'Latencies'),

@@ -27,27 +27,50 @@ export function showServices() {
   };
 }
 
+/** Returns the entries of a JSON object, or null: the column may hold any text, and a long one arrives cut off. */
+function entries(json) {
+  try {
+    const value = JSON.parse(json);
+    return value && typeof value === 'object' && !Array.isArray(value) ? Object.entries(value) : null;
+  } catch {
+    return null;
+  }
+}
+
+function metadata(json) {
+  const rows = entries(json)?.map(([key, value]) =>
+    h('tr', {}, h('th', { scope: 'row' }, key), h('td', {}, typeof value === 'string' ? value : JSON.stringify(value))));
+  return rows ? h('table', { className: 'metadata' }, h('caption', {}, 'metadata:'), h('tbody', {}, rows)) : h('small', {}, `metadata: ${json}`);
+}
+
 const INSTANCES = [
   { title: 'Instance', className: 'mono', cell: instance => h('div', {}, instance.id,
-    ['tags', 'metadata', 'checks'].map(name => instance[name] && h('small', {}, `${name}: ${instance[name]}`))) },
+    ['tags', 'checks'].map(name => instance[name] && h('small', {}, `${name}: ${instance[name]}`)),
+    instance.metadata && metadata(instance.metadata)) },
   { title: 'Service', cell: instance => instance.service },
   { title: 'State', cell: instance => h('div', {}, state(instance.standing),
     instance.reason && h('small', {}, instance.reason + '.')) },
   { title: 'Address', className: 'mono', cell: instance => instance.address },
-  { title: 'Node', cell: instance => instance.node },
+  { title: 'Node', cell: instance => (instance.nodeId ? link(instance.node, 'member', instance.nodeId) : '–') },
   { title: 'Zone', cell: instance => instance.zone || '–' },
   { title: 'Version', cell: instance => instance.version || '–' }
 ];
 
-/** Instances of one service, or of all, with the reason why one is not called. */
-export function showInstances(_node, service = '') {
+/** List of the instances of a { service } or { node }, with the reason why one is not called. */
+export function instanceList(selection) {
   const only = h('input', { type: 'checkbox', id: 'only-out' });
   const list = new PagedList({
     view: 'instances', position: 'after', filter: 'ID, address, node, zone or version',
-    parameters: () => ({ service, only: only.checked ? 'out' : '' }),
+    parameters: () => ({ ...selection, only: only.checked ? 'out' : '' }),
     render: ({ rows }) => table('Instances', INSTANCES, rows)
   }).add(h('label', { className: 'check' }, only, ' OUT only'));
   only.onchange = () => list.restart();
+  return list;
+}
+
+/** Instances of one service, or of all. */
+export function showInstances(_node, service = '') {
+  const list = instanceList({ service });
   return {
     element: h('section', { 'aria-labelledby': 'title' }, h('p', { className: 'path' }, link('Services', 'services')),
       h('h1', { id: 'title' }, service || 'All instances'), h('p', { className: 'note' }, MEANING),
