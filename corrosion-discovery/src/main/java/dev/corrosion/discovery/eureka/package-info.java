@@ -9,6 +9,9 @@
  * meanwhile. So all leases are extended while any agent with this API is absent. Absent members in general cannot
  * trigger the extension, because application nodes come and go all the time. Each agent therefore announces itself with
  * a row in {@code checks}, which the other agents still have after a restart.
+ *
+ * <p>The timeout of the JDK's {@code HttpClient} ends with the headers, so a Eureka server that stalls in a large list
+ * would stop the bridge. {@code EurekaServers} therefore uses {@code HttpURLConnection}.
  */
 @Internal
 @NullMarked

@@ -6,6 +6,9 @@
  *
  * <p>Registrations of Consul's API are in a log beside the database. A table would wait for the writer, be replaced by
  * a snapshot, and not be flushed at each commit.
+ *
+ * <p>An HTTP check may set the {@code Host} header, which the JDK's client refuses unless a system property allows it
+ * for the whole JVM. So {@code HttpCheckClient} uses Netty's codec.
  */
 @Internal
 @NullMarked

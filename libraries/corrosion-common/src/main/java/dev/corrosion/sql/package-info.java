@@ -2,6 +2,18 @@
  * SQL as text: tokens, names, parameters, and the rules for statements that users pass to a node. Works without a
  * database file; only {@link dev.corrosion.sql.InsertStatement} reads the columns of a table, from a connection that it
  * is given.
+ *
+ * <p>A node treats some statements specially:
+ *
+ * <ul>
+ *   <li>A restore or a move copies rows whose triggers have already fired. {@code SkipTriggers.STATEMENT} turns the
+ *       triggers of the schema off for the rest of its transaction, while changes are still recorded. It is a fixed
+ *       text, because a client could hide a SQL function from the check of its token. {@code ApplicationWrites} marks
+ *       transactions in the same way.
+ *   <li>Who is alive must not depend on the disk, so a node answers the {@code MemberQueries} from memory.
+ *   <li>Discovery gives its queries in parts, as {@code FixedQuery}, so that an application without queries of its own
+ *       never loads the SQL parser. {@code FixedQueryTests} compares their plans with those of the parser.
+ * </ul>
  */
 @Internal
 @NullMarked
