@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.TableColumn;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.PlainSql;
@@ -25,19 +26,10 @@ public final class TableReader {
 
     private TableReader() {}
 
-    /**
-     * A column as declared.
-     *
-     * @param keyPlace position in the primary key, from 1; 0 if it does not belong to it
-     * @param defaultValue expression of its DEFAULT
-     */
-    public record Column(
-            String name,
-            int keyPlace,
-            boolean nullable,
-            String affinity,
-            boolean mayBeRowid,
-            @Nullable String defaultValue) {}
+    /** A column as declared, with the properties that also depend on the options of its table. */
+public record Column(TableColumn declared, String affinity, boolean mayBeRowid) {
+
+public String name() {return declared.name();}}
 
     /**
      * Reads the current structure of a table. New columns get a number; the numbers of dropped columns are removed, and
@@ -61,17 +53,16 @@ public final class TableReader {
             if (MIXED.contains(column.affinity())) {
                 untyped.add(column.name());
             }
-            if (column.keyPlace() == 0) {
+            if (column.declared().key() == 0) {
                 columns.add(column.name());
-                if (!column.nullable()
-                        && (column.defaultValue() == null || "NULL".equalsIgnoreCase(column.defaultValue()))) {
+                if (column.declared().isRequired()) {
                     required.add(column.name());
                 }
                 continue;
             }
-            key.put(column.keyPlace(), column.name());
+            key.put(column.declared().key(), column.name());
             rowid = column.mayBeRowid();
-            if (column.nullable()) {
+            if (!column.declared().notNull()) {
                 nullable.add(column.name());
             }
         }
@@ -109,32 +100,30 @@ public final class TableReader {
     public static Map<String, List<Column>> columnsByTable(Connection connection, @Nullable String table)
             throws SQLException {
         Map<String, List<Column>> columns = new HashMap<>();
-        String select = "SELECT c.name, c.pk, c.\"notnull\", c.type, t.strict, NOT t.wr, c.dflt_value, t.name"
+        String select = "SELECT c.*, t.strict, t.wr, t.name AS tbl"
                 + " FROM pragma_table_list(?1) t CROSS JOIN pragma_table_xinfo(t.name) c"
                 + " WHERE t.schema = 'main' AND t.type = 'table' AND c.hidden = 0"
                 + " AND (?1 IS NOT NULL OR t.name IN (SELECT name FROM __corrosion_table))"
                 + " ORDER BY t.name, c.cid";
         PlainSql.Action add = rows -> {
-            String affinity = Affinity.of(rows.getString(4), rows.getBoolean(5)).name();
-            boolean mayBeRowid = rows.getBoolean(6) && rows.getString(4).equalsIgnoreCase("INTEGER");
-            columns.computeIfAbsent(rows.getString(8), name -> new ArrayList<>())
-                    .add(new Column(
-                            rows.getString(1),
-                            rows.getInt(2),
-                            rows.getInt(3) == 0,
-                            affinity,
-                            mayBeRowid,
-                            rows.getString(7)));
-        };
+            TableColumn column = TableColumn.of(rows);
+String affinity = Affinity.of(column.type(), rows.getBoolean("strict")).name();
+boolean mayBeRowid = !rows.getBoolean("wr") && column.type().equalsIgnoreCase("INTEGER");
+columns.computeIfAbsent(rows.getString("tbl"), name -> new ArrayList<>()).add(new Column(column, affinity, mayBeRowid));};
         PlainSql.forEach(connection, select, add, table);
         return columns;
     }
 
-    private static List<Integer> numbers(Connection connection, long table, List<String> columns) throws SQLException {
-        Map<String, Integer> known = new HashMap<>();
+    /** Returns the numbers that the columns of a table have been given, by name. */
+public static Map<String, Integer> knownNumbers(Connection connection, long table) throws SQLException {
+Map<String, Integer> known = new HashMap<>();
         String select = "SELECT name, id FROM __corrosion_column WHERE tbl = ? AND name IS NOT NULL";
         PlainSql.forEach(connection, select, row -> known.put(row.getString(1), row.getInt(2)), table);
-        int next = (int) PlainSql.number(connection, "SELECT max(id) + 1 FROM __corrosion_column WHERE tbl = ?", table);
+return known;}
+
+private static List<Integer> numbers(Connection connection, long table, List<String> columns) throws SQLException {
+Map<String, Integer> known = knownNumbers(connection, table);
+int next = (int) PlainSql.number(connection, "SELECT max(id) + 1 FROM __corrosion_column WHERE tbl = ?", table);
         List<Integer> ids = new ArrayList<>();
         for (String column : columns) {
             Integer id = known.remove(column);

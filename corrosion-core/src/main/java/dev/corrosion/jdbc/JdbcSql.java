@@ -1,5 +1,6 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.sql.MultipleStatementsException;
 import dev.corrosion.sql.SingleStatement;
@@ -106,16 +107,8 @@ record JdbcSql(String text, boolean writes, boolean inserts) {
         if (!tokens.get(0).is("WITH")) {
             return upper(tokens.get(0));
         }
-        int depth = 0;
-        boolean closed = false;
-        for (SqlToken token : tokens) {
-            if (closed && !token.is("AS") && !token.is(",")) {
-                return upper(token);
-            }
-            depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
-            closed = depth == 0 && token.is(")");
-        }
-        return "WITH";
+        int verb = Nesting.find(tokens, 1, i -> tokens.get(i - 1).is(")") && !tokens.get(i).is("AS") && !tokens.get(i).is(","));
+return verb < tokens.size() ? upper(tokens.get(verb)) : "WITH";
     }
 
     private static String upper(SqlToken token) {

@@ -1,5 +1,6 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.sql.TableColumn;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.replica.SchemaChanges;
@@ -69,7 +70,7 @@ public final class KeptTables {
         for (String table : replicated) {
             if (present.table(table).filter(Item::isKept).isPresent()
                     || TableColumns.read(connection, table).columns().stream()
-                            .anyMatch(TableColumns.Column::isRequired)) {
+                            .anyMatch(TableColumn::isRequired)) {
                 replication.parked().parkAll(table);
                 replication.drop(connection, table);
                 PlainSql.execute(connection, "DROP TABLE " + quote(table));

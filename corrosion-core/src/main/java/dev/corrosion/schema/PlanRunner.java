@@ -1,5 +1,6 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.sql.TableColumn;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.SchemaPlan.AddColumn;
@@ -15,7 +16,6 @@ import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.crdt.replica.SchemaChanges;
-import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -218,7 +218,7 @@ final class PlanRunner {
                                 table.name(),
                                 table.columns().columns().stream()
                                         .filter(column -> !column.generated())
-                                        .map(Column::name)
+                                        .map(TableColumn::name)
                                         .toList());
             }
             rebuild(step);
@@ -242,7 +242,7 @@ final class PlanRunner {
     }
 
     private void noteWrittenCells(String table) throws SQLException {
-        List<Column> key = TableColumns.read(connection, table).key();
+        List<TableColumn> key = TableColumns.read(connection, table).key();
         PlainSql.execute(connection, TableRebuild.createWritten(key));
         String insert = "INSERT INTO " + TableRebuild.WRITTEN + " VALUES (?" + ", ?".repeat(key.size()) + ")";
         try (PreparedStatement written = connection.prepareStatement(insert)) {

@@ -1,5 +1,6 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.sql.Nesting;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.schema.TableBody.Definition;
@@ -46,7 +47,7 @@ final class RefusedTable {
         if (!statement.word(open, "(") || columns.isEmpty() || refusal("(a)") != null) {
             return null;
         }
-        int close = ReplicationRules.closing(tokens, open);
+        int close = Math.min(Nesting.closing(tokens, open), tokens.size() - 1);
         if (!statement.word(close, ")")) {
             return null;
         }

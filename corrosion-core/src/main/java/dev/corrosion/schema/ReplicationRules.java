@@ -1,10 +1,11 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.Nesting;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.Change;
 import dev.corrosion.internal.ReservedTables;
-import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
@@ -97,7 +98,7 @@ final class ReplicationRules {
                             "AUTOINCREMENT assigns the same numbers to "
                                     + table.columns().key().get(0).name() + " on every node; remove it and " + OWN_KEY);
                 });
-        for (Column column : table.columns().key()) {
+        for (TableColumn column : table.columns().key()) {
             if (column.type().isEmpty() || column.type().equalsIgnoreCase("ANY")) {
                 refuse(
                         definition(column),
@@ -108,7 +109,7 @@ final class ReplicationRules {
     }
 
     private void checkColumns() throws SQLException {
-        for (Column column : table.columns().columns()) {
+        for (TableColumn column : table.columns().columns()) {
             if (column.name().equals(Change.SENTINEL)) {
                 refuse(definition(column), "the column name " + Change.SENTINEL + " is reserved; choose another name");
             }
@@ -222,31 +223,21 @@ final class ReplicationRules {
     static List<List<SqlToken>> checks(List<SqlToken> tokens) {
         return IntStream.range(0, tokens.size() - 1)
                 .filter(i -> tokens.get(i).is("CHECK") && tokens.get(i + 1).is("("))
-                .mapToObj(i -> tokens.subList(i, closing(tokens, i + 1) + 1))
+                .mapToObj(i -> tokens.subList(i, Math.min(Nesting.closing(tokens, i + 1) + 1, tokens.size())))
                 .toList();
     }
 
-    static int closing(List<SqlToken> tokens, int open) {
-        int depth = 0;
-        for (int i = open; i < tokens.size(); i++) {
-            depth += tokens.get(i).is("(") ? 1 : tokens.get(i).is(")") ? -1 : 0;
-            if (depth == 0) {
-                return i;
-            }
-        }
-        return tokens.size() - 1;
-    }
 
     /** @param expression expression with its parentheses */
     private void checkCheck(SqlToken at, List<SqlToken> expression) {
-        List<Column> used = table.columns().columns().stream()
+        List<TableColumn> used = table.columns().columns().stream()
                 .filter(column -> TableBody.mentions(expression, column.name()))
                 .toList();
         if (used.size() > 1) {
             refuse(
                     at,
                     "a CHECK over several columns ("
-                            + String.join(", ", used.stream().map(Column::name).toList())
+                            + String.join(", ", used.stream().map(TableColumn::name).toList())
                             + ") cannot hold: each node may change one of them, and the merge"
                             + " has both changes. Remove it, and check it when you write");
         }
@@ -258,13 +249,10 @@ final class ReplicationRules {
         }
     }
 
-    private void checkDefault(SqlToken at, Column column, List<SqlToken> expression) {
-        String check = table.statement()
+    private void checkDefault(SqlToken at, TableColumn column, List<SqlToken> expression) {
+        String check = SqlToken.span(table.statement()
                 .source()
-                .sql()
-                .substring(
-                        expression.get(0).start(),
-                        expression.get(expression.size() - 1).end());
+                .sql(), expression);
         String value = column.defaultValue() == null ? "NULL" : column.defaultValue();
         try (Statement statement = scratch.createStatement();
                 ResultSet row = statement.executeQuery("SELECT NOT " + check + " FROM (SELECT " + value + " AS "
@@ -283,7 +271,7 @@ final class ReplicationRules {
         }
     }
 
-    private @Nullable SqlToken definition(Column column) {
+    private @Nullable SqlToken definition(TableColumn column) {
         return table.body()
                 .column(column.name())
                 .map(definition -> definition.tokens().get(0))

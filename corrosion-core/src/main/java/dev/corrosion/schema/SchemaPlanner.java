@@ -1,5 +1,6 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.sql.TableColumn;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.SchemaException;
@@ -19,7 +20,6 @@ import dev.corrosion.schema.DeclaredSchema.Other;
 import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.schema.PlannedStep.Keeping;
 import dev.corrosion.schema.PresentSchema.Item;
-import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
@@ -191,8 +191,8 @@ final class SchemaPlanner {
             return;
         }
         boolean changesValues = !difference.changes().isEmpty() && !keepsValues(table, there, columns);
-        List<Column> required =
-                difference.added().stream().filter(Column::isRequired).toList();
+        List<TableColumn> required =
+                difference.added().stream().filter(TableColumn::isRequired).toList();
         if (!required.isEmpty() && exists("SELECT 1 FROM " + quote(table.name()))) {
             if (!mayHide || !replicated.contains(table.name())) {
                 refuseRequired(table, required);
@@ -201,16 +201,16 @@ final class SchemaPlanner {
             return;
         }
         Map<String, String> additions = new LinkedHashMap<>();
-        for (Column column : difference.added()) {
+        for (TableColumn column : difference.added()) {
             additions.put(column.name(), addition(table, column));
         }
         Map<String, String> removals = new LinkedHashMap<>();
-        for (Column column : difference.lost()) {
+        for (TableColumn column : difference.lost()) {
             removals.put(column.name(), "ALTER TABLE " + quote(table.name()) + " DROP COLUMN " + quote(column.name()));
         }
         List<String> alterations = new ArrayList<>(additions.values());
         alterations.addAll(removals.values());
-        boolean stored = difference.added().stream().anyMatch(Column::stored); // not possible in a table with rows
+        boolean stored = difference.added().stream().anyMatch(TableColumn::stored); // not possible in a table with rows
         boolean keeps = !discards && replicated.contains(table.name());
         if ((keeps && !difference.lost().isEmpty())
                 || stored
@@ -231,11 +231,11 @@ final class SchemaPlanner {
             return false;
         }
         for (TableShape.Column old : before.columns()) {
-            Column declaredColumn = table.columns().find(old.name()).orElse(null);
+            TableColumn declaredColumn = table.columns().find(old.name()).orElse(null);
             if (declaredColumn == null) {
                 continue;
             }
-            Column presentColumn = present.find(old.name()).orElseThrow();
+            TableColumn presentColumn = present.find(old.name()).orElseThrow();
             if (after.column(old.name())
                             .filter(column -> column.affinity().equals(old.affinity()))
                             .isEmpty()
@@ -249,8 +249,8 @@ final class SchemaPlanner {
     }
 
     /** Rows can get a required column only with the values that were kept when it was removed, as in a rollback. */
-    private void refuseRequired(Table table, List<Column> required) throws SQLException {
-        for (Column column : required) {
+    private void refuseRequired(Table table, List<TableColumn> required) throws SQLException {
+        for (TableColumn column : required) {
             if (!replicated.contains(table.name())
                     || !exists("SELECT 1 FROM " + PresentSchema.INTERNAL + "_parked WHERE tbl = "
                             + SqlNames.literal(table.name()) + " AND cid = " + SqlNames.literal(column.name()))) {
@@ -263,7 +263,7 @@ final class SchemaPlanner {
         }
     }
 
-    private void addRequired(Table table, List<Column> required, TableDifference difference, boolean changesValues) {
+    private void addRequired(Table table, List<TableColumn> required, TableDifference difference, boolean changesValues) {
         List<String> reasons = new ArrayList<>();
         required.forEach(column -> reasons.add("the column " + column.name() + " is new and required"));
         difference.changes().forEach(change -> reasons.add(change.what()));
@@ -278,7 +278,7 @@ final class SchemaPlanner {
 
     /** Existing rows take new defaults, which must therefore be the same on every node. */
     private void refuseVaryingDefaults(Table table, TableColumns columns) {
-        for (Column column : table.columns().columns()) {
+        for (TableColumn column : table.columns().columns()) {
             boolean taken = columns.find(column.name())
                     .map(old -> replicated.contains(table.name())
                             && !old.generated()
@@ -294,7 +294,7 @@ final class SchemaPlanner {
         }
     }
 
-    private static String addition(Table table, Column column) {
+    private static String addition(Table table, TableColumn column) {
         return "ALTER TABLE " + quote(table.name()) + " ADD COLUMN "
                 + table.body()
                         .column(column.name())

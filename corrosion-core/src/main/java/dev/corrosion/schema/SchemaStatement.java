@@ -55,7 +55,7 @@ record SchemaStatement(SchemaSource source, List<SqlToken> tokens, String writte
 
     private static void add(List<SchemaStatement> statements, SchemaSource source, List<SqlToken> tokens) {
         if (!tokens.isEmpty()) {
-            statements.add(new SchemaStatement(source, tokens, new TableBody.Definition(tokens).text(source.sql())));
+            statements.add(new SchemaStatement(source, tokens, SqlToken.span(source.sql(), tokens)));
         }
     }
 
@@ -73,8 +73,7 @@ record SchemaStatement(SchemaSource source, List<SqlToken> tokens, String writte
     }
 
     String sql() {
-        return source.sql()
-                .substring(tokens.get(0).start(), tokens.get(tokens.size() - 1).end());
+return SqlToken.span(source.sql(), tokens);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.sql.TableColumn;
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
 import dev.corrosion.crdt.TableOptions;
@@ -50,7 +51,7 @@ final class TableAnnotations {
             } else if (options.expiresAt() != null) {
                 faults.add(table, annotation, "rows can expire at only one column; remove one of the options");
             } else {
-                Optional<TableColumns.Column> column = column(columns, expiry.group(1));
+                Optional<TableColumn> column = column(columns, expiry.group(1));
                 if (column.isEmpty()) {
                     faults.add(table, annotation, "expires-at names no column of the table: " + expiry.group(1));
                 } else {
@@ -61,7 +62,7 @@ final class TableAnnotations {
         return options;
     }
 
-    private static Optional<TableColumns.Column> column(TableColumns columns, String name) {
+    private static Optional<TableColumn> column(TableColumns columns, String name) {
         return columns.columns().stream()
                 .filter(column ->
                         SqlNames.same(name, column.name()) || SqlNames.same(name, SqlNames.quote(column.name())))

@@ -1,5 +1,6 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import java.util.ArrayList;
@@ -41,8 +42,7 @@ record TableBody(List<Definition> definitions, String options) {
 
         /** Returns the original text. */
         String text(String sql) {
-            return sql.substring(
-                    tokens.get(0).start(), tokens.get(tokens.size() - 1).end());
+            return SqlToken.span(sql, tokens);
         }
 
         /** Returns a text that is equal for definitions that differ only in whitespace, comments, case or quotes. */
@@ -53,30 +53,10 @@ record TableBody(List<Definition> definitions, String options) {
 
     /** @param tokens tokens of the whole statement */
     static TableBody of(List<SqlToken> tokens) {
-        List<Definition> definitions = new ArrayList<>();
-        List<SqlToken> definition = new ArrayList<>();
-        int depth = 0;
-        int at = 0;
-        for (; at < tokens.size(); at++) {
-            SqlToken token = tokens.get(at);
-            boolean open = token.is("(");
-            boolean close = token.is(")");
-            depth += open ? 1 : close ? -1 : 0;
-            if (close && depth == 0) {
-                break;
-            }
-            if (depth == 1 && token.is(",")) {
-                definitions.add(new Definition(definition));
-                definition = new ArrayList<>();
-            } else if (depth > 1 || (depth == 1 && !open)) {
-                definition.add(token);
-            }
-        }
-        if (!definition.isEmpty()) {
-            definitions.add(new Definition(definition));
-        }
-        List<SqlToken> rest = tokens.subList(Math.min(at + 1, tokens.size()), tokens.size());
-        return new TableBody(definitions, normalize(rest));
+int open = Nesting.find(tokens, 0, "(");
+List<Definition> definitions = Nesting.items(tokens, open).stream().map(Definition::new).toList();
+int options = Math.min(Nesting.closing(tokens, open) + 1, tokens.size());
+return new TableBody(definitions, normalize(tokens.subList(options, tokens.size())));
     }
 
     static String normalize(List<SqlToken> tokens) {

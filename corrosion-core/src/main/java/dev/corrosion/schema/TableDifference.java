@@ -1,8 +1,10 @@
 package dev.corrosion.schema;
 
+import java.util.Locale;
+import java.util.Objects;
+import dev.corrosion.sql.TableColumn;
 import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.schema.TableBody.Definition;
-import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import java.util.ArrayList;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param lost columns that exist only in the database
  * @param changes descriptions of all other differences
  */
-record TableDifference(List<Column> added, List<Column> lost, List<Change> changes) {
+record TableDifference(List<TableColumn> added, List<TableColumn> lost, List<Change> changes) {
 
     /**
      * Difference that ALTER TABLE cannot make.
@@ -32,10 +34,10 @@ record TableDifference(List<Column> added, List<Column> lost, List<Change> chang
     static TableDifference of(Table declared, TableColumns present, TableBody presentBody, SchemaFaults faults) {
         refuseOtherKey(declared, present, faults);
         refuseOtherSpelling(declared, present, faults);
-        List<Column> added = declared.columns().columns().stream()
+        List<TableColumn> added = declared.columns().columns().stream()
                 .filter(column -> present.find(column.name()).isEmpty())
                 .toList();
-        List<Column> lost = present.columns().stream()
+        List<TableColumn> lost = present.columns().stream()
                 .filter(column -> declared.columns().find(column.name()).isEmpty())
                 .toList();
         List<Change> changes = new ArrayList<>();
@@ -77,8 +79,8 @@ record TableDifference(List<Column> added, List<Column> lost, List<Change> chang
     }
 
     private static void refuseOtherSpelling(Table declared, TableColumns present, SchemaFaults faults) {
-        for (Column column : declared.columns().columns()) {
-            Optional<Column> before = present.find(column.name());
+        for (TableColumn column : declared.columns().columns()) {
+            Optional<TableColumn> before = present.find(column.name());
             if (before.isPresent() && !before.get().name().equals(column.name())) {
                 refuse(
                         faults,
@@ -95,7 +97,7 @@ record TableDifference(List<Column> added, List<Column> lost, List<Change> chang
     private static Set<String> addChangedColumns(Table declared, TableColumns present, List<Change> changes) {
         return declared.columns().columns().stream()
                 .filter(column -> {
-                    Optional<String> difference = present.find(column.name()).map(column::differenceTo);
+                    Optional<String> difference = present.find(column.name()).map(before -> difference(column, before));
                     difference.ifPresent(what -> changes.add(new Change(
                             declared.body()
                                     .column(column.name())
@@ -104,11 +106,22 @@ record TableDifference(List<Column> added, List<Column> lost, List<Change> chang
                             "the column " + column.name() + " is declared with " + what)));
                     return difference.isPresent();
                 })
-                .map(Column::name)
+                .map(TableColumn::name)
                 .collect(Collectors.toSet());
     }
 
-    /** Collations, checks and generated values appear only in the text. */
+    /** Returns a description of a change that is not possible, or null. */
+private static @Nullable String difference(TableColumn now, TableColumn before) {
+if (!now.type().equalsIgnoreCase(before.type())) {return "type " + describeType(now) + " instead of " + describeType(before);}
+if (now.notNull() != before.notNull()) {return now.notNull() ? "NOT NULL" : "no NOT NULL";}
+if (!Objects.equals(now.defaultValue(), before.defaultValue())) {return "DEFAULT " + now.defaultValue() + " instead of " + before.defaultValue();}
+if (now.generated() != before.generated()) {return now.generated() ? "a generated value" : "a value of its own";}
+return now.stored() == before.stored() ? null : now.stored() ? "a STORED value" : "a VIRTUAL value";
+}
+
+private static String describeType(TableColumn column) {return column.type().isEmpty() ? "(none)" : column.type().toUpperCase(Locale.ROOT);}
+
+/** Collations, checks and generated values appear only in the text. */
     private static void addChangedText(
             Table declared, TableColumns present, TableBody presentBody, Set<String> changed, List<Change> changes) {
         Set<String> before = normal(presentBody);
@@ -126,7 +139,7 @@ record TableDifference(List<Column> added, List<Column> lost, List<Change> chang
     }
 
     /** A constraint of a lost column goes with it. */
-    private static void addTextOfOld(Table declared, TableBody presentBody, List<Column> lost, List<Change> changes) {
+    private static void addTextOfOld(Table declared, TableBody presentBody, List<TableColumn> lost, List<Change> changes) {
         Set<String> after = normal(declared.body());
         for (Definition definition : presentBody.definitions()) {
             if (definition.isConstraint()

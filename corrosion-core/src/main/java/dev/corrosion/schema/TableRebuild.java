@@ -1,12 +1,12 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.sql.TableColumn;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.SchemaPlan.RebuildTable;
 import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.schema.PresentSchema.Item;
-import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
@@ -44,8 +44,8 @@ final class TableRebuild {
      */
     static List<String> sql(Table table, TableColumns present, boolean replicated, List<Item> kept) {
         Map<String, String> copied = new LinkedHashMap<>();
-        for (Column column : table.columns().columns()) {
-            Optional<Column> before = present.find(column.name()).filter(old -> !old.generated());
+        for (TableColumn column : table.columns().columns()) {
+            Optional<TableColumn> before = present.find(column.name()).filter(old -> !old.generated());
             if (before.isPresent() && !column.generated()) {
                 boolean sameDefault = sameDefault(column, before.get());
                 copied.put(
@@ -73,12 +73,12 @@ final class TableRebuild {
                 "PRAGMA legacy_alter_table = OFF");
     }
 
-    static boolean sameDefault(Column column, Column before) {
+    static boolean sameDefault(TableColumn column, TableColumn before) {
         return column.key() > 0 || Objects.equals(column.defaultValue(), before.defaultValue());
     }
 
-    private static String writtenOrDefault(Table table, Column column) {
-        List<Column> key = table.columns().key();
+    private static String writtenOrDefault(Table table, TableColumn column) {
+        List<TableColumn> key = table.columns().key();
         String isKey = IntStream.range(0, key.size())
                 .mapToObj(i -> " AND w.k" + i + " = " + quote(table.name()) + "."
                         + quote(key.get(i).name()))
@@ -92,7 +92,7 @@ final class TableRebuild {
      * Creates {@link #WRITTEN} with column names and keys. The keys have the original types, because otherwise SQLite
      * would not use the index.
      */
-    static String createWritten(List<Column> key) {
+    static String createWritten(List<TableColumn> key) {
         StringBuilder keys = new StringBuilder();
         StringBuilder columns = new StringBuilder();
         for (int i = 0; i < key.size(); i++) {
@@ -103,7 +103,7 @@ final class TableRebuild {
     }
 
     /** @throws dev.corrosion.SchemaException if the default could differ between nodes */
-    static String defaultLiteral(Table table, Column column) {
+    static String defaultLiteral(Table table, TableColumn column) {
         if (column.isRequired()) {
             return "NULL"; // which fails if any row takes it
         }

@@ -1,5 +1,7 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.Nesting;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.replica.TableRoles;
@@ -56,7 +58,7 @@ final class TableShapes {
         }
     }
 
-    private static Column column(TableColumns.Column column, TableBody body, List<List<SqlToken>> checks) {
+    private static Column column(TableColumn column, TableBody body, List<List<SqlToken>> checks) {
         boolean strict = body.options().contains("strict");
         String type = column.type().toUpperCase(Locale.ROOT);
         List<String> constraints = new ArrayList<>();
@@ -84,12 +86,10 @@ final class TableShapes {
     private static String collation(TableBody.Definition column) {
         List<SqlToken> tokens = column.tokens();
         String collation = "";
-        for (int i = 0, depth = 0; i + 1 < tokens.size(); i++) {
-            depth += tokens.get(i).is("(") ? 1 : tokens.get(i).is(")") ? -1 : 0;
-            if (depth == 0 && tokens.get(i).is("COLLATE")) {
-                collation = tokens.get(i + 1).name().replace("'", "").toUpperCase(Locale.ROOT);
-            }
-        }
+        int at = Nesting.find(tokens, 0, "COLLATE");
+while (at + 1 < tokens.size()) { // the last one counts
+collation = tokens.get(at + 1).name().replace("'", "").toUpperCase(Locale.ROOT);
+at = Nesting.find(tokens, at + 1, "COLLATE");}
         return collation.equals("BINARY") ? "" : collation;
     }
 

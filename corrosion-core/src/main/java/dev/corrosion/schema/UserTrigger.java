@@ -1,8 +1,9 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.Nesting;
 import static dev.corrosion.sql.SqlNames.quote;
 
-import dev.corrosion.schema.TableColumns.Column;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.util.List;
@@ -29,11 +30,7 @@ record UserTrigger(String sql, List<SqlToken> tokens, int event, int on) {
         while (EVENTS.stream().noneMatch(tokens.get(event)::is)) {
             event++;
         }
-        int on = event;
-        while (!tokens.get(on).is("ON")) {
-            on++;
-        }
-        return new UserTrigger(sql, tokens, event, on);
+        return new UserTrigger(sql, tokens, event, Nesting.find(tokens, event, "ON"));
     }
 
     /**
@@ -42,17 +39,13 @@ record UserTrigger(String sql, List<SqlToken> tokens, int event, int on) {
      */
     String localOnly() {
         int begin = begin();
-        int when = on;
-        while (when < begin && !tokens.get(when).is("WHEN")) {
-            when++;
-        }
+        int when = Nesting.find(tokens.subList(0, begin), on, "WHEN");
         String head = sql.substring(0, tokens.get(when - 1).end());
         String body = sql.substring(tokens.get(begin).start());
         if (when == begin) {
             return head + " WHEN " + LOCAL + " " + body;
         }
-        String condition = sql.substring(
-                tokens.get(when + 1).start(), tokens.get(begin - 1).end());
+        String condition = SqlToken.span(sql, tokens.subList(when + 1, begin));
         return head + " WHEN " + LOCAL + " AND (" + condition + ") " + body;
     }
 
@@ -72,15 +65,9 @@ record UserTrigger(String sql, List<SqlToken> tokens, int event, int on) {
 
     /** Returns the index of BEGIN, which may also be the name of the table, after ON, or of a column, after a dot. */
     private int begin() {
-        int depth = 0;
-        for (int i = on + 2; i < tokens.size(); i++) {
-            SqlToken token = tokens.get(i);
-            depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
-            if (depth == 0 && token.is("BEGIN") && !tokens.get(i - 1).is(".")) {
-                return i;
-            }
-        }
-        throw new IllegalStateException("a trigger without BEGIN: " + sql);
+int begin = Nesting.find(tokens, on + 2, i -> tokens.get(i).is("BEGIN") && !tokens.get(i - 1).is("."));
+if (begin == tokens.size()) {throw new IllegalStateException("a trigger without BEGIN: " + sql);}
+return begin;
     }
 
     /** Returns a statement that makes SQLite compile the trigger without executing anything. */
@@ -96,7 +83,7 @@ record UserTrigger(String sql, List<SqlToken> tokens, int event, int on) {
                 ? tokens.get(event + 2).name()
                 : columns.columns().stream()
                         .filter(one -> !one.generated())
-                        .map(Column::name)
+                        .map(TableColumn::name)
                         .findFirst()
                         .orElseThrow();
         return "EXPLAIN UPDATE " + table + " SET " + quote(column) + " = NULL";

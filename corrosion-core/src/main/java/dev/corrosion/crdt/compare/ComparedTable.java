@@ -51,26 +51,26 @@ public final class ComparedTable {
 
     /** Returns the table in this snapshot with all its columns, or null if it is not replicated. */
     public static @Nullable ComparedTable read(Connection connection, String name) throws SQLException {
-        Long id = id(connection, name);
+        Long id = PlainSql.numberOrNull(connection, "SELECT id FROM __corrosion_table WHERE name = ?", name);
         List<TableReader.Column> declared = id == null ? List.of() : TableReader.columns(connection, name);
         if (id == null || declared.isEmpty()) {
             return null;
         }
         List<TableReader.Column> key = declared.stream()
-                .filter(column -> column.keyPlace() > 0)
-                .sorted(Comparator.comparingInt(TableReader.Column::keyPlace))
+                .filter(column -> column.declared().key() > 0)
+                .sorted(Comparator.comparingInt(column -> column.declared().key()))
                 .toList();
         StringBuilder keyText = new StringBuilder();
         key.forEach(column -> keyText.append(column.name())
                 .append('\0')
                 .append(column.affinity())
                 .append('\0'));
-        Map<String, Integer> ids = ids(connection, id);
+        Map<String, Integer> ids = TableReader.knownNumbers(connection, id);
         List<Column> columns = new ArrayList<>();
         for (TableReader.Column column : declared) {
             Integer number = ids.get(column.name());
-            if (column.keyPlace() == 0 && number != null) {
-                String text = column.name() + '\0' + column.affinity() + '\0' + column.defaultValue();
+            if (column.declared().key() == 0 && number != null) {
+                String text = column.name() + '\0' + column.affinity() + '\0' + column.declared().defaultValue();
                 columns.add(new Column(column.name(), number, hash(text), column));
             }
         }
@@ -79,19 +79,7 @@ public final class ComparedTable {
         return new ComparedTable(id, name, names, hash(keyText.toString()), columns, false);
     }
 
-    private static @Nullable Long id(Connection connection, String name) throws SQLException {
-        return PlainSql.numberOrNull(connection, "SELECT id FROM __corrosion_table WHERE name = ?", name);
-    }
 
-    private static Map<String, Integer> ids(Connection connection, long table) throws SQLException {
-        Map<String, Integer> ids = new HashMap<>();
-        PlainSql.forEach(
-                connection,
-                "SELECT name, id FROM __corrosion_column WHERE tbl = ? AND name IS NOT NULL",
-                row -> ids.put(row.getString(1), row.getInt(2)),
-                table);
-        return ids;
-    }
 
     private static long hash(String text) {
         return Fingerprint.of(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)))
@@ -163,7 +151,7 @@ public final class ComparedTable {
                         "CASE +v WHEN CAST(CAST(v AS NUMERIC) AS INTEGER) THEN CAST(CAST(v AS NUMERIC) AS INTEGER)"
                                 + " WHEN CAST(v AS NUMERIC) THEN CAST(v AS NUMERIC) ELSE v END";
                 };
-        String declared = String.valueOf(column.defaultValue());
+        String declared = String.valueOf(column.declared().defaultValue());
         // SQLite takes a name after DEFAULT as a text.
         boolean isName = declared.matches("(?i)(?!(null|true|false|current_\\w+)$)[a-z_]\\w*");
         String value = change != null ? "?" : isName ? SqlNames.literal(declared) : "(" + declared + ")";

@@ -1,5 +1,6 @@
 package dev.corrosion.node.snapshot;
 
+import dev.corrosion.sql.TableColumn;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
@@ -109,15 +110,11 @@ final class LeftOutFile implements AutoCloseable {
     private Set<String> create(PreparedStatements out, ReplicatedTable table) throws SQLException {
         Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         List<String> definitions = new ArrayList<>();
-        PlainSql.forEach(
-                source,
-                "SELECT name, dflt_value FROM pragma_table_info(?)",
-                column -> {
-                    names.add(column.getString(1));
-                    definitions.add(SqlNames.quote(column.getString(1))
-                            + (column.getString(2) == null ? "" : " DEFAULT " + defaultValue(column.getString(2))));
-                },
-                table.name());
+        for (TableColumn column : TableColumn.read(source, table.name())) {
+if (!column.generated()) {
+String value = column.defaultValue();
+names.add(column.name());
+definitions.add(SqlNames.quote(column.name()) + (value == null ? "" : " DEFAULT " + defaultValue(value)));}}
         out.update("CREATE TABLE " + SqlNames.quote(table.name()) + " (" + String.join(", ", definitions) + ")");
         return names;
     }

@@ -1,5 +1,6 @@
 package dev.corrosion.query.plan;
 
+import dev.corrosion.sql.TableColumn;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
@@ -23,9 +24,6 @@ public final class DatabaseSchema {
     /** The schema table itself, whose root is always the first page. */
     static final String SCHEMA_TABLE = "sqlite_schema";
 
-    private record Kind(boolean strict) {}
-
-    private record KeyPart(int position, String name) {}
 
     private final long version;
     private final boolean utf8;
@@ -68,13 +66,13 @@ public final class DatabaseSchema {
                     .computeIfAbsent(row.getLong(1), root -> new HashSet<>())
                     .add(column == null ? null : SqlNames.lower(column));
         });
-        Map<String, Kind> kinds = new TreeMap<>();
+        Map<String, Boolean> strict = new TreeMap<>();
         PlainSql.forEach(
                 connection,
                 "SELECT name, strict FROM pragma_table_list WHERE schema = 'main' AND type = 'table'",
-                row -> kinds.put(row.getString(1), new Kind(row.getBoolean(2))));
-        for (Map.Entry<String, Kind> kind : kinds.entrySet()) {
-            catalog.tables.put(SqlNames.lower(kind.getKey()), table(connection, kind.getKey(), kind.getValue()));
+                row -> strict.put(row.getString(1), row.getBoolean(2)));
+        for (Map.Entry<String, Boolean> table : strict.entrySet()) {
+            catalog.tables.put(SqlNames.lower(table.getKey()), table(connection, table.getKey(), table.getValue()));
         }
         return catalog;
     }
@@ -116,24 +114,16 @@ public final class DatabaseSchema {
         return function + "/" + arguments;
     }
 
-    private static Table table(Connection connection, String name, Kind kind) throws SQLException {
-        List<Column> columns = new ArrayList<>();
-        List<KeyPart> parts = new ArrayList<>();
-        PlainSql.Action add = row -> {
-            String type = Objects.requireNonNullElse(row.getString(2), "");
-            int hidden = row.getInt(4);
-            Affinity affinity = Affinity.of(type, kind.strict());
-            columns.add(new Column(row.getString(1), affinity, hidden == 1, hidden >= 2));
-            if (row.getInt(3) > 0) {
-                parts.add(new KeyPart(row.getInt(3), row.getString(1)));
-            }
-        };
-        PlainSql.forEach(connection, "SELECT name, type, pk, hidden FROM pragma_table_xinfo(?)", add, name);
-        parts.sort(Comparator.comparingInt(KeyPart::position));
-        return new Table(name, List.copyOf(columns), key(connection, name, parts));
+    private static Table table(Connection connection, String name, boolean strict) throws SQLException {
+List<TableColumn> declared = TableColumn.read(connection, name);
+List<Column> columns = new ArrayList<>();
+for (TableColumn column : declared) {
+boolean hidden = column.kind() == TableColumn.Kind.HIDDEN;
+columns.add(new Column(column.name(), Affinity.of(column.type(), strict), hidden, column.generated()));}
+return new Table(name, List.copyOf(columns), key(connection, name, TableColumn.primaryKey(declared)));
     }
 
-    private static List<KeyColumn> key(Connection connection, String table, List<KeyPart> parts) throws SQLException {
+    private static List<KeyColumn> key(Connection connection, String table, List<TableColumn> parts) throws SQLException {
         if (parts.isEmpty()) {
             return List.of();
         }

@@ -1,5 +1,6 @@
 package dev.corrosion.query.plan;
 
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.query.plan.Program.Instruction;
 import dev.corrosion.sql.SqlNames;
@@ -100,29 +101,12 @@ final class Determinism {
             Integer before = TIMES.get(SqlNames.lower(tokens.get(i).name()));
             boolean call =
                     tokens.get(i).kind() != Kind.LITERAL && tokens.get(i + 1).is("(");
-            if (before != null && call && arguments(tokens, i + 2) <= before) {
+            if (before != null && call && Nesting.items(tokens, i + 1).size() <= before) {
                 throw refuse(tokens.get(i).name());
             }
         }
     }
 
-    private static int arguments(List<SqlToken> tokens, int from) {
-        int depth = 0;
-        int commas = 0;
-        for (int i = from; i < tokens.size(); i++) {
-            SqlToken token = tokens.get(i);
-            if (token.is("(")) {
-                depth++;
-            } else if (token.is(")")) {
-                if (depth-- == 0) {
-                    return i == from ? 0 : commas + 1;
-                }
-            } else if (token.is(",") && depth == 0) {
-                commas++;
-            }
-        }
-        return commas + 1;
-    }
 
     private CorrosionException refuse(String function) {
         String why =

@@ -72,13 +72,7 @@ public final class InsertStatement {
      */
     public static @Nullable InsertStatement of(Connection connection, String sql) throws SQLException {
         List<SqlToken> tokens = SqlTokenizer.tokenize(sql);
-        int into = 0;
-        for (int depth = 0;
-                into < tokens.size() && !(depth == 0 && tokens.get(into).is("INTO"));
-                into++) {
-            depth += depthChange(tokens.get(into));
-        }
-        int table = into + 1;
+        int table = Nesting.find(tokens, 0, "INTO") + 1;
         if (table + 1 < tokens.size() && tokens.get(table + 1).is(".")) {
             table += 2;
         }
@@ -127,22 +121,12 @@ public final class InsertStatement {
         return PlainSql.number(connection, "SELECT " + condition) != 0;
     }
 
-    private static int depthChange(SqlToken token) {
-        return token.is("(") ? 1 : token.is(")") ? -1 : 0;
-    }
 
     private static int end(List<SqlToken> tokens, int from) {
-        int depth = 0;
-        for (int i = from; i < tokens.size(); i++) {
-            SqlToken token = tokens.get(i);
-            boolean conflict =
-                    token.is("ON") && i + 1 < tokens.size() && tokens.get(i + 1).is("CONFLICT");
-            if (depth == 0 && (conflict || token.is("RETURNING") || token.kind() == SqlToken.Kind.SEMICOLON)) {
-                return i;
-            }
-            depth += depthChange(token);
-        }
-        return tokens.size();
+return Nesting.find(tokens, from, i -> {
+SqlToken token = tokens.get(i);
+boolean conflict = token.is("ON") && i + 1 < tokens.size() && tokens.get(i + 1).is("CONFLICT");
+return conflict || token.is("RETURNING") || token.kind() == SqlToken.Kind.SEMICOLON;});
     }
 
     private static List<Column> columns(Connection connection, String table) throws SQLException {
@@ -219,39 +203,25 @@ public final class InsertStatement {
      * @param position position of the id in each row, or -1 to append it
      */
     private String values(int position) {
-        StringBuilder text = new StringBuilder();
-        int depth = 0;
-        int copied = tokens.get(source).start();
-        int element = 0;
-        int begin = 0;
-        for (int i = source; i < end; i++) {
-            SqlToken token = tokens.get(i);
-            if (depth == 1 && (token.is(",") || token.is(")"))) {
-                boolean literal = i == begin + 1 && tokens.get(begin).kind() == SqlToken.Kind.NUMBER;
-                if (element == position && !literal && i > begin) {
-                    int from = tokens.get(begin).start();
-                    int to = tokens.get(i - 1).end();
-                    text.append(sql, copied, from)
-                            .append("coalesce(")
-                            .append(sql, from, to)
-                            .append(", ")
-                            .append(NEW_ID)
-                            .append(')');
-                    copied = to;
-                }
-                element++;
-                begin = i + 1;
-                if (token.is(")") && position < 0) {
-                    text.append(sql, copied, token.start()).append(", ").append(NEW_ID);
-                    copied = token.start();
-                }
-            }
-            if (depth == 0 && token.is("(")) {
-                element = 0;
-                begin = i + 1;
-            }
-            depth += depthChange(token);
-        }
-        return text.append(sql, copied, tokens.get(end - 1).end()).toString();
+StringBuilder text = new StringBuilder();
+int copied = tokens.get(source).start();
+int open = Nesting.find(tokens, source, "(");
+int close;
+while ((close = Nesting.closing(tokens, open)) < end) {
+if (position < 0) {
+text.append(sql, copied, tokens.get(close).start()).append(", " + NEW_ID);
+copied = tokens.get(close).start();
+} else {
+List<List<SqlToken>> row = Nesting.items(tokens, open);
+List<SqlToken> id = position < row.size() ? row.get(position) : List.of();
+boolean literal = id.size() == 1 && id.get(0).kind() == SqlToken.Kind.NUMBER;
+if (!id.isEmpty() && !literal) {
+text.append(sql, copied, id.get(0).start());
+text.append("coalesce(").append(SqlToken.span(sql, id)).append(", " + NEW_ID + ")");
+copied = id.get(id.size() - 1).end();
+}}
+open = Nesting.find(tokens, close + 1, "(");
+}
+return text.append(sql, copied, tokens.get(end - 1).end()).toString();
     }
 }

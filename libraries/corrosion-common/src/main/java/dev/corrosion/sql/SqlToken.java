@@ -1,5 +1,6 @@
 package dev.corrosion.sql;
 
+import java.util.List;
 /**
  * Token of a SQL text.
  *
@@ -44,4 +45,8 @@ public record SqlToken(Kind kind, String text, int start) {
         char quote = text.charAt(0);
         return quote == '[' ? inner : inner.replace("" + quote + quote, "" + quote);
     }
+
+    /** Returns the SQL from the first to the last of these tokens, as it is written. */
+public static String span(String sql, List<SqlToken> tokens) {
+return sql.substring(tokens.get(0).start(), tokens.get(tokens.size() - 1).end());}
 }
