@@ -60,11 +60,6 @@ public final class Evaluation {
         return plan.tier();
     }
 
-    /** Returns one sentence with the reason for the tier. */
-    public String reason() {
-        return plan.reason();
-    }
-
     /**
      * Executes the query for the first time.
      *

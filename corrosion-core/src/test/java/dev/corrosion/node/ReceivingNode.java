@@ -38,7 +38,7 @@ public final class ReceivingNode {
         this.applier = new Applier(
                 replica,
                 ledger,
-                new NodeCounters(),
+                new NodeCounters(System::nanoTime),
                 new OutdatedListener(() -> olderCopy = true),
                 received -> true,
                 new PriorityTables(),

@@ -57,7 +57,7 @@ class EvaluationTest {
 
         evaluation.update(connection, changed("t", 4));
 
-        assertThat(evaluation.tier()).as(evaluation.reason()).isEqualTo(1);
+        assertThat(evaluation.tier()).as(evaluation.plan().reason()).isEqualTo(1);
         assertThat(evaluation.rows()).extracting(ResultRow::row).containsExactlyElementsOf(rerun(sql));
     }
 

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +80,8 @@ public final class Applier {
     /** Whether a transaction has failed, with which stored parts of held versions may have been lost. */
     private volatile boolean failed;
 
-    private volatile long ownHeadElsewhere;
+    /** Whether another node has held a local version before this one. It stays set. */
+    private final AtomicBoolean outdated = new AtomicBoolean();
 
     /** @param admitted whether a received message may be merged; others are requested again */
     public Applier(
@@ -116,7 +118,7 @@ public final class Applier {
         private final Map<ActorId, ActorId> senders = new TreeMap<>();
 
         private HoldBackStatus.@Nullable Incomplete incomplete;
-        private long ownHead;
+        private boolean unknownOwnVersion;
 
         private Outcome(ApplyTransaction transaction) {
             this.transaction = transaction;
@@ -209,8 +211,8 @@ public final class Applier {
                 listener.versionsSkipped(actor, peer);
             }
         });
-        if (outcome.ownHead > 0) {
-            foundOwn(outcome.ownHead);
+        if (outcome.unknownOwnVersion) {
+            reportOutdated();
         }
     }
 
@@ -251,11 +253,6 @@ public final class Applier {
     /** Returns a description of the rejected versions that are still missing. */
     public List<String> rejections() {
         return rejections.describe();
-    }
-
-    /** Returns a local version that another node held before this one, or 0. It stays set. */
-    public long ownHeadElsewhere() {
-        return ownHeadElsewhere;
     }
 
     private void receive(Connection connection, ReceivedVersions received, long now, Outcome outcome)
@@ -331,7 +328,7 @@ public final class Applier {
             return false;
         }
         if (version > replica.own().version()) {
-            outcome.ownHead = Math.max(outcome.ownHead, version);
+            outcome.unknownOwnVersion = true;
         }
         return true;
     }
@@ -344,17 +341,13 @@ public final class Applier {
     public void peerHolds(Map<ActorId, ActorVersions> holds) {
         long head = holds.getOrDefault(replica.own().id(), ActorVersions.NONE).head();
         if (head > replica.own().version() || replica.own().isSkipped(head)) {
-            foundOwn(head);
+            reportOutdated();
         }
     }
 
-    private void foundOwn(long version) {
-        synchronized (this) {
-            if (ownHeadElsewhere > 0) {
-                return;
-            }
-            ownHeadElsewhere = version;
+    private void reportOutdated() {
+        if (outdated.compareAndSet(false, true)) {
+            listener.databaseOutdated();
         }
-        listener.databaseOutdated();
     }
 }

@@ -80,10 +80,6 @@ public final class NodeCounters {
 
     public final Timings timings;
 
-    public NodeCounters() {
-        this(System::nanoTime);
-    }
-
     /** @param nanoTime monotonic clock */
     public NodeCounters(LongSupplier nanoTime) {
         this.timings = new Timings(nanoTime);

@@ -67,9 +67,4 @@ public final class PeerQuota {
         acquired -= places;
         byPeer.computeIfPresent(peer, (id, has) -> has == places ? null : has - places);
     }
-
-    /** Returns the number of permits taken. */
-    synchronized int acquired() {
-        return acquired;
-    }
 }

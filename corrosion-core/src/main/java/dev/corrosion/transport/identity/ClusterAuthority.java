@@ -94,11 +94,6 @@ public final class ClusterAuthority {
         return new ClusterAuthority(SecretKeys.development(), true);
     }
 
-    /** Returns the certificate of the authority. Name and key are the same on all nodes, the signature differs. */
-    public X509Certificate certificate() {
-        return certificate;
-    }
-
     /**
      * Issues an identity with a new key and a certificate that names the actor.
      *

@@ -46,7 +46,7 @@ class ApplierTest {
             Applier applier = new Applier(
                     replica,
                     ledger,
-                    new NodeCounters(),
+                    new NodeCounters(System::nanoTime),
                     new OutdatedListener(alarms::incrementAndGet),
                     received -> true,
                     new PriorityTables(),
@@ -61,10 +61,9 @@ class ApplierTest {
                             })
                             .join())
                     .hasRootCauseMessage("the batch fails");
-            assertThat(applier.ownHeadElsewhere()).isZero();
+            assertThat(alarms).hasValue(0);
 
             database.writeInternal(applier.task(batch)).join();
-            assertThat(applier.ownHeadElsewhere()).isEqualTo(7);
             assertThat(alarms).hasValue(1);
         }
     }

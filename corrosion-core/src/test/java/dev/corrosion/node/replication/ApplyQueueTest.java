@@ -40,7 +40,7 @@ class ApplyQueueTest {
     private static final long URGENT = 100;
 
     private final VirtualEventLoop loop = new VirtualEventLoop();
-    private final NodeCounters counters = new NodeCounters();
+    private final NodeCounters counters = new NodeCounters(System::nanoTime);
     private final PriorityTables priority = new PriorityTables();
     private final Database database;
     private final ApplyQueue queue;

@@ -27,7 +27,7 @@ class PeerQuotaTest {
         places.release(A);
 
         assertThat(places.acquire(C)).isTrue();
-        assertThat(places.acquired()).isEqualTo(5);
+        assertThat(places.acquire(A)).as("all places are taken again").isFalse();
     }
 
     @Test
@@ -39,7 +39,6 @@ class PeerQuotaTest {
         assertThat(places.acquire(B, 50)).as("no other place is taken").isTrue();
         assertThat(places.acquire(A)).isFalse();
         places.release(B, 50);
-        assertThat(places.acquired()).isZero();
-        assertThat(places.acquire(B)).isTrue();
+        assertThat(places.acquire(B, 50)).as("all places are free again").isTrue();
     }
 }

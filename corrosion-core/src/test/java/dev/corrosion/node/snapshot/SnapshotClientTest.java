@@ -129,7 +129,7 @@ class SnapshotClientTest {
                 loop,
                 executor,
                 new BrokenNetwork(),
-                new NodeCounters(),
+                new NodeCounters(System::nanoTime),
                 List::of,
                 directory.resolve("b.db"),
                 peer -> trusted,

@@ -32,11 +32,11 @@ class ClusterAuthorityTest {
 
     @Test
     void derivesSameAuthorityFromSameSecret() throws Exception {
-        X509Certificate again = ClusterAuthority.fromSecret(SECRET).certificate();
-        assertThat(again.getPublicKey()).isEqualTo(AUTHORITY.certificate().getPublicKey());
+        X509Certificate again = certificateOf(ClusterAuthority.fromSecret(SECRET));
+        assertThat(again.getPublicKey()).isEqualTo(certificateOf(AUTHORITY).getPublicKey());
         assertThat(again.getSubjectX500Principal())
-                .isEqualTo(AUTHORITY.certificate().getSubjectX500Principal());
-        assertThat(ClusterAuthority.fromSecret(OTHER_SECRET).certificate().getPublicKey())
+                .isEqualTo(certificateOf(AUTHORITY).getSubjectX500Principal());
+        assertThat(certificateOf(ClusterAuthority.fromSecret(OTHER_SECRET)).getPublicKey())
                 .isNotEqualTo(again.getPublicKey());
         assertThatCode(() -> again.verify(again.getPublicKey())).doesNotThrowAnyException();
     }
@@ -44,7 +44,7 @@ class ClusterAuthorityTest {
     @Test
     void derivesSameKeyInAllReleases() {
         // Calculated independently with Python's hashlib and standard curve arithmetic.
-        byte[] key = AUTHORITY.certificate().getPublicKey().getEncoded();
+        byte[] key = certificateOf(AUTHORITY).getPublicKey().getEncoded();
         assertThat(HexFormat.of().formatHex(key))
                 .endsWith("abbc986ab2841098e5c06c9f201a06ec36af76841e3534d252cdc57da9475c50fa");
     }
@@ -104,7 +104,7 @@ class ClusterAuthorityTest {
 
     @Test
     void rejectsCertificateOfAuthority() {
-        X509Certificate[] chain = {AUTHORITY.certificate()};
+        X509Certificate[] chain = {certificateOf(AUTHORITY)};
         assertThatThrownBy(() -> trust(AUTHORITY, NOW).checkClientTrusted(chain, "UNKNOWN"))
                 .isInstanceOf(CertificateException.class);
     }
@@ -170,5 +170,9 @@ class ClusterAuthorityTest {
                 leaf,
                 new X500Principal("CN=Corrosion cluster"),
                 SecretKeys.fromSecret(SECRET, null).getPrivate());
+    }
+
+    private static X509Certificate certificateOf(ClusterAuthority authority) {
+        return authority.issue(ACTOR, NOW, List.of()).trustAnchors().iterator().next();
     }
 }
