@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.internal.Texts;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ public record RowKey(byte[] packed) {
             String values = PackedKey.unpack(packed).stream()
                     .map(value -> value instanceof byte[] bytes ? "blob of " + bytes.length : String.valueOf(value))
                     .collect(Collectors.joining(", "));
-            return values.length() <= SHOWN ? values : values.substring(0, SHOWN) + "...";
+            return Texts.shortened(values, SHOWN);
         } catch (IllegalArgumentException e) {
             return "malformed key";
         }

@@ -1,6 +1,7 @@
 package dev.corrosion.feature;
 
 import dev.corrosion.NodeStatus;
+import dev.corrosion.internal.Texts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -10,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Properties;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,9 +31,6 @@ public record Software(@Nullable String version, Set<Feature> features) {
     public static final Software UNANNOUNCED = new Software(null, Set.of());
 
     private static final int MAX_FEATURES = 0xFF;
-
-    /** Control characters, direction marks and line separators, which must not reach the log. */
-    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
     private static final Software CURRENT = new Software(buildVersion(), Feature.SUPPORTED);
 
@@ -97,7 +94,7 @@ public record Software(@Nullable String version, Set<Feature> features) {
      * Returns a version without control characters and cut to the maximum length, so that it can be logged and stored.
      */
     public static String printable(String version) {
-        String printable = UNPRINTABLE.matcher(version).replaceAll("?");
+        String printable = Texts.printable(version);
         while (printable.getBytes(StandardCharsets.UTF_8).length > MAX_VERSION_BYTES) {
             printable = printable.substring(0, printable.offsetByCodePoints(printable.length(), -1));
         }

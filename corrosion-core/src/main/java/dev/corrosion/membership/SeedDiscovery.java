@@ -1,5 +1,6 @@
 package dev.corrosion.membership;
 
+import dev.corrosion.internal.BackOff;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,17 +10,15 @@ import java.util.random.RandomGenerator;
 /** Joins the cluster through seed nodes, and finds other parts of a partitioned cluster. */
 final class SeedDiscovery {
 
-    /** First pause before the seed nodes are tried again while no member is known; doubled up to a maximum. */
-    private static final Duration FIRST_RETRY = Duration.ofMillis(200);
-
-    private static final Duration LONGEST_RETRY = Duration.ofSeconds(10);
+    /** Pause before the seed nodes are tried again while no member is known. */
+    private static final BackOff RETRY = new BackOff(Duration.ofMillis(200), Duration.ofSeconds(10));
 
     private final LocalMember self;
     private final MemberTable members;
     private final ViewExchange views;
     private final EffectCollector outbox;
     private final RandomGenerator random;
-    private long retry = FIRST_RETRY.toNanos();
+    private long attempts;
 
     SeedDiscovery(
             LocalMember self, MemberTable members, ViewExchange views, EffectCollector outbox, RandomGenerator random) {
@@ -31,13 +30,12 @@ final class SeedDiscovery {
     }
 
     void retryDue() {
-        long wait = LONGEST_RETRY.toNanos();
+        long wait = RETRY.last().toNanos();
         if (members.hasAlive()) {
-            retry = FIRST_RETRY.toNanos();
+            attempts = 0;
         } else {
             outbox.add(new SwimEffect.ResolveSeeds());
-            wait = retry;
-            retry = Math.min(2 * retry, LONGEST_RETRY.toNanos());
+            wait = RETRY.after(attempts++).toNanos();
         }
         // Jitter keeps nodes that were started together from retrying in step.
         outbox.timer(new SwimTimer.SeedRetry(), wait + random.nextLong(1 + wait / 4));

@@ -3,6 +3,7 @@ package dev.corrosion.query;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
+import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.query.plan.DatabaseSchema;
 import dev.corrosion.query.plan.QueryAnalysis;
@@ -17,8 +18,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ public final class QueryEngine {
     private final int maxRows;
     private final long maxBytes;
     private final StatementCache statements = new StatementCache();
-    private final LinkedHashMap<String, QueryAnalysis> analyses = new LinkedHashMap<>(64, 0.75f, true);
+    private final Map<String, QueryAnalysis> analyses = BoundedMap.lru(MAX_ANALYSES);
     private @Nullable DatabaseSchema catalog;
 
     /** @param maxRows maximum number of rows of a result, which is kept in memory */
@@ -78,9 +79,6 @@ public final class QueryEngine {
         }
         synchronized (this) {
             analyses.put(query.sql(), made);
-            if (analyses.size() > MAX_ANALYSES) {
-                analyses.remove(analyses.keySet().iterator().next());
-            }
         }
         return made;
     }

@@ -2,6 +2,7 @@ package dev.corrosion.schema;
 
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
+import dev.corrosion.internal.Texts;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
@@ -73,7 +74,7 @@ record SchemaStatement(SchemaSource source, List<SqlToken> tokens, String writte
     }
 
     String sql() {
-return SqlToken.span(source.sql(), tokens);
+        return SqlToken.span(source.sql(), tokens);
     }
 
     /**
@@ -169,6 +170,6 @@ return SqlToken.span(source.sql(), tokens);
     }
 
     static String shortened(String line) {
-        return line.length() <= MAX_QUOTED ? line : line.substring(0, MAX_QUOTED) + "...";
+        return Texts.shortened(line, MAX_QUOTED);
     }
 }

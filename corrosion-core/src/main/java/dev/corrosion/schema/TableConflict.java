@@ -1,6 +1,7 @@
 package dev.corrosion.schema;
 
 import dev.corrosion.internal.ReservedTables;
+import dev.corrosion.internal.Texts;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.protocol.TableShape.Column;
@@ -52,11 +53,11 @@ public final class TableConflict {
 
     /** Returns a warning in one line. */
     public static String describe(String first, TableShape a, String second, TableShape b) {
-        return (first + " and " + second + " declare the table " + a.name() + " differently: " + first + " has "
+        return Texts.oneLine(
+                first + " and " + second + " declare the table " + a.name() + " differently: " + first + " has "
                         + difference(a, b) + ", " + second + " has " + difference(b, a)
                         + ". Table names are cluster-wide, so one can change and delete the rows of the other: rename"
-                        + " one table, or declare both alike")
-                .replaceAll("\\p{Cc}", " ");
+                        + " one table, or declare both alike");
     }
 
     private static String difference(TableShape shape, TableShape other) {
@@ -67,7 +68,7 @@ public final class TableConflict {
         String text = !shape.hasRowsOf(other)
                 ? "the key (" + shape.describeKey() + ")"
                 : columns.isEmpty() ? "fewer columns" : "(" + String.join(", ", columns) + ")";
-        return text.length() > MAX_DESCRIBED ? text.substring(0, MAX_DESCRIBED) + "..." : text;
+        return Texts.shortened(text, MAX_DESCRIBED);
     }
 
     /** Returns the columns that the other table does not have in this respect. */

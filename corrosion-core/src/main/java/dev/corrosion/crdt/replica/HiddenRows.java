@@ -3,6 +3,7 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.HiddenTable;
 import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.internal.Texts;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
@@ -109,7 +110,7 @@ public final class HiddenRows {
     }
 
     private void add(String table, byte[] pk, String reason) throws SQLException {
-        update("INSERT OR REPLACE INTO " + TABLE + " VALUES (?, ?, ?)", table, pk, shortened(reason));
+        update("INSERT OR REPLACE INTO " + TABLE + " VALUES (?, ?, ?)", table, pk, Texts.shortened(reason, MAX_TEXT));
     }
 
     void remove(String table, byte[] pk) throws SQLException {
@@ -182,19 +183,14 @@ public final class HiddenRows {
 
     private static String key(byte[] pk) {
         try {
-            return shortened(PackedKey.unpack(pk).stream()
+            String values = PackedKey.unpack(pk).stream()
                     .map(part -> part instanceof byte[] bytes
                             ? "x'" + HexFormat.of().formatHex(bytes) + "'"
                             : String.valueOf(part))
-                    .collect(Collectors.joining(", ", "(", ")")));
+                    .collect(Collectors.joining(", ", "(", ")"));
+            return Texts.shortened(values, MAX_TEXT);
         } catch (IllegalArgumentException e) {
             return "a malformed key";
         }
-    }
-
-    private static String shortened(String text) {
-        return text.codePointCount(0, text.length()) > MAX_TEXT
-                ? text.substring(0, text.offsetByCodePoints(0, MAX_TEXT)) + "..."
-                : text;
     }
 }

@@ -1,8 +1,8 @@
 package dev.corrosion.node.damage;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
-import dev.corrosion.node.snapshot.BackupWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ record DamagedFiles(Path database, Path directory) {
     static void setAside(Path database, String finding) throws IOException {
         Path staged = stage(database, finding);
         write(staged.resolve(HEALING), "");
-        BackupWriter.force(database.resolveSibling(""));
+        Directories.flushAbove(database);
         finishSettingAside(database);
     }
 
@@ -84,7 +84,7 @@ record DamagedFiles(Path database, Path directory) {
         for (String suffix : List.of("-wal", ".wal-link", ".actor")) {
             if (Files.exists(with(database, suffix))) {
                 Files.copy(with(database, suffix), with(kept, suffix), StandardCopyOption.REPLACE_EXISTING);
-                BackupWriter.force(with(kept, suffix));
+                Directories.flushFile(with(kept, suffix));
             }
         }
         publish(database);
@@ -101,14 +101,13 @@ record DamagedFiles(Path database, Path directory) {
     }
 
     private static void publish(Path database) throws IOException {
-        BackupWriter.force(staged(database));
-        BackupWriter.force(database.resolveSibling(""));
+        Directories.flush(staged(database));
+        Directories.flushAbove(database);
         int number = 1;
         while (Files.exists(with(database, INFIX + number))) {
             number++;
         }
-        Files.move(staged(database), with(database, INFIX + number), StandardCopyOption.ATOMIC_MOVE);
-        BackupWriter.force(database.resolveSibling(""));
+        Directories.move(staged(database), with(database, INFIX + number), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private static Path staged(Path database) {
@@ -122,9 +121,7 @@ record DamagedFiles(Path database, Path directory) {
     private static void write(Path file, String text) throws IOException {
         Path partial = with(file, UNFINISHED);
         Files.writeString(partial, text, StandardCharsets.UTF_8);
-        BackupWriter.force(partial);
-        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-        BackupWriter.force(file.resolveSibling(""));
+        Directories.replace(partial, file);
     }
 
     private static String read(Path file) throws IOException {
@@ -157,7 +154,7 @@ record DamagedFiles(Path database, Path directory) {
         if (isHealing()) {
             write(directory.resolve(FINDING), finding() + ". " + result);
             Files.delete(directory.resolve(HEALING));
-            BackupWriter.force(directory);
+            Directories.flush(directory);
         }
     }
 

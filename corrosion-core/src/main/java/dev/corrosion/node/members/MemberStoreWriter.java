@@ -1,6 +1,7 @@
 package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.internal.FailureLog;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.sql.MemberQueries;
@@ -47,7 +48,7 @@ public final class MemberStoreWriter {
     private final LongSupplier lag;
     private Map<ActorId, Entry> waiting = new LinkedHashMap<>();
     private boolean writing;
-    private boolean failing;
+    private final FailureLog failures = new FailureLog(log);
 
     /**
      * @param changed called on the writer thread after each commit
@@ -101,7 +102,7 @@ public final class MemberStoreWriter {
                         selfWritten.complete(null);
                     }
                     if (failure == null) {
-                        failing = false;
+                        failures.succeeded();
                         pause();
                     } else {
                         retry(batch, failure);
@@ -110,10 +111,7 @@ public final class MemberStoreWriter {
     }
 
     private void retry(Map<ActorId, Entry> batch, Throwable failure) {
-        if (!failing) {
-            log.warn("Failed to store the list of members; retrying every second: {}", failure.toString());
-        }
-        failing = true;
+        failures.failed("Failed to store the list of members; retrying every second: {}", failure.toString());
         batch.forEach(waiting::putIfAbsent);
         loop.schedule(RETRY_DELAY, this::writeNext);
     }

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteRule;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.protocol.broadcast.Changes;
@@ -13,7 +14,6 @@ import dev.corrosion.transport.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +50,7 @@ public final class WriteGuard {
     private final LongSupplier nanoTime;
 
     /** Time of the last report. Guarded by itself. */
-    private final Map<Offence, Long> reported = new LinkedHashMap<>();
+    private final Map<Offence, Long> reported = BoundedMap.fifo(MAX_REPORTED);
 
     public WriteGuard(NodeContext context) {
         this(
@@ -152,9 +152,6 @@ public final class WriteGuard {
             Long before = reported.remove(offence);
             boolean quiet = before != null && now - before < QUIET.toNanos();
             reported.put(offence, quiet ? before : now);
-            if (reported.size() > MAX_REPORTED) {
-                reported.remove(reported.keySet().iterator().next());
-            }
             if (quiet) {
                 return;
             }

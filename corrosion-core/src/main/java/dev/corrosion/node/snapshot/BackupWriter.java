@@ -10,11 +10,9 @@ import dev.corrosion.store.sqlite.CopyProgress;
 import dev.corrosion.store.sqlite.DatabaseBackup;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -67,9 +65,9 @@ public final class BackupWriter {
                             "no backup was written: the copy is damaged, and the database may be, too: " + damage);
                 }
                 BackupChecksum.add(copy);
-                force(copy);
+                Directories.flushFile(copy);
                 publish(copy, file);
-                force(directory);
+                Directories.flush(directory);
             } finally {
                 Files.deleteIfExists(copy);
                 Files.deleteIfExists(partial.resolve("copy-journal"));
@@ -113,16 +111,6 @@ public final class BackupWriter {
         } catch (IOException | UnsupportedOperationException e) {
             log.debug("Hard links are not supported next to {}: {}", file, Objects.toString(e));
             Files.move(copy, file); // fails if the file exists
-        }
-    }
-
-    public static void force(Path file) throws IOException {
-        if (Files.isDirectory(file)) {
-            Directories.flush(file);
-            return;
-        }
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.force(true);
         }
     }
 }

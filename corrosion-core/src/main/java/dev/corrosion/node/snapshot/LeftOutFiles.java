@@ -4,10 +4,10 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.replica.ReplacedRow;
 import dev.corrosion.internal.BackupChecksum;
+import dev.corrosion.internal.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -81,9 +81,7 @@ public final class LeftOutFiles {
                 throw new IOException("it has " + files.size() + " files " + prefix + "*" + SUFFIX
                         + "; restore their rows or move them away");
             }
-            BackupWriter.force(partial);
-            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-            BackupWriter.force(directory);
+            Directories.replace(partial, file);
             files.put(file, describe(file));
             log.warn("{} (rows: {})", files.get(file), rows.rows());
         } catch (SQLException | IOException e) {

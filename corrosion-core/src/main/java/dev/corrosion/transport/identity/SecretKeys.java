@@ -2,13 +2,13 @@ package dev.corrosion.transport.identity;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Secrets;
+import dev.corrosion.internal.BoundedMap;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.spec.ECParameterSpec;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
@@ -43,7 +43,7 @@ final class SecretKeys {
     private static final int MAX_RECENT = 4;
 
     /** Results of the last derivations by secret, since several nodes in one process usually share their secret. */
-    private static final Map<String, KeyPair> RECENT = new LinkedHashMap<>();
+    private static final Map<String, KeyPair> RECENT = BoundedMap.fifo(MAX_RECENT);
 
     private SecretKeys() {}
 
@@ -61,9 +61,6 @@ final class SecretKeys {
                 file.write(secret, keys);
             }
             RECENT.put(secret, keys);
-            if (RECENT.size() > MAX_RECENT) {
-                RECENT.remove(RECENT.keySet().iterator().next());
-            }
             return keys;
         }
     }

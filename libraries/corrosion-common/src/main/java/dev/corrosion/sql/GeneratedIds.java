@@ -1,8 +1,8 @@
 package dev.corrosion.sql;
 
+import dev.corrosion.internal.BoundedMap;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -13,15 +13,7 @@ public final class GeneratedIds {
 
     private static final int CAPACITY = 256;
 
-    private final Map<String, String> completed = new LinkedHashMap<>(64, 0.75f, true) {
-
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, String> eldest) {
-            return size() > CAPACITY;
-        }
-    };
+    private final Map<String, String> completed = BoundedMap.lru(CAPACITY);
 
     /**
      * Returns the statement, completed so that each new row without an id gets one if it is an INSERT.

@@ -2,6 +2,7 @@ package dev.corrosion.sql;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.sql.SqlToken.Kind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,14 +22,7 @@ final class StatementTemplate {
     /** Length of the longest text that is kept. */
     private static final int MAX_LENGTH = 4096;
 
-    private static final Map<String, StatementTemplate> RECENT = new LinkedHashMap<>(64, 0.75f, true) {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, StatementTemplate> eldest) {
-            return size() > MAX_RECENT;
-        }
-    };
+    private static final Map<String, StatementTemplate> RECENT = BoundedMap.lru(MAX_RECENT);
 
     private final String original;
     private final String sql;
