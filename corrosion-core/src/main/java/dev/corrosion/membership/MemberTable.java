@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.MembershipOptions;
 import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.membership.StableHash;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -136,15 +137,8 @@ final class MemberTable {
     /** Returns the contribution of one member to the digest. */
     static long digest(MemberRecord member) {
         long hash = member.id().value().getMostSignificantBits();
-        hash = mix(hash ^ member.id().value().getLeastSignificantBits() * 0x9E3779B97F4A7C15L);
-        return mix(hash + 2 * member.incarnation() + (member.state() == Member.State.ALIVE ? 1 : 0));
-    }
-
-    /** Finalizer of SplitMix64: each input bit affects the whole result. */
-    private static long mix(long value) {
-        long mixed = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;
-        mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
-        return mixed ^ (mixed >>> 31);
+        hash = StableHash.mix(hash ^ member.id().value().getLeastSignificantBits() * 0x9E3779B97F4A7C15L);
+        return StableHash.mix(hash + 2 * member.incarnation() + (member.state() == Member.State.ALIVE ? 1 : 0));
     }
 
     /** Returns the next present member of the round. All are returned once before any is returned again. */

@@ -24,15 +24,13 @@ final class BroadcastCodec {
         for (VersionId id : versions) {
             byActor.computeIfAbsent(id.actor(), actor -> new ArrayList<>()).add(id.version());
         }
-        out.varint(byActor.size());
-        byActor.forEach((actor, numbers) -> {
+        out.map(byActor, (actor, numbers) -> {
             out.actor(actor);
             List<long[]> runs = runs(numbers);
-            out.varint(runs.size());
-            for (long[] run : runs) {
+            out.list(runs, run -> {
                 out.varint(run[0]);
                 out.varint(run[1]);
-            }
+            });
         });
     }
 

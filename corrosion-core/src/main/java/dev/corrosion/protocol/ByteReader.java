@@ -8,10 +8,13 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,6 +126,29 @@ final class ByteReader {
                     "invalid count or length " + count + ", only " + buffer.remaining() + " bytes remain");
         }
         return (int) count;
+    }
+
+    /** Reads a {@link #count} and that many elements. */
+    <T> List<T> list(int minBytes, Supplier<T> next) {
+        return repeat(count(minBytes), next);
+    }
+
+    /** Reads elements whose {@link #count} the caller has read, to check it against a limit of its own. */
+    <T> List<T> repeat(int count, Supplier<T> next) {
+        List<T> elements = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            elements.add(next.get());
+        }
+        return elements;
+    }
+
+    /** Reads a {@link #count} and that many entries. */
+    <K, V> Map<K, V> map(int minBytes, Supplier<K> key, Supplier<V> value) {
+        Map<K, V> entries = new HashMap<>();
+        for (int i = count(minBytes); i > 0; i--) {
+            entries.put(key.get(), value.get());
+        }
+        return entries;
     }
 
     byte[] blob() {

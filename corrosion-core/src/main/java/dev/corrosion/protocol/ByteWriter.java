@@ -6,8 +6,10 @@ import dev.corrosion.feature.Payload;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +120,17 @@ final class ByteWriter {
         }
         blob(address.getAddress().getAddress());
         varint(address.getPort());
+    }
+
+    /** Writes the number of elements, and then lets the caller write each. */
+    <T> void list(Collection<T> elements, Consumer<T> each) {
+        varint(elements.size());
+        elements.forEach(each);
+    }
+
+    <K, V> void map(Map<K, V> entries, BiConsumer<K, V> each) {
+        varint(entries.size());
+        entries.forEach(each);
     }
 
     private void ensure(int more) {

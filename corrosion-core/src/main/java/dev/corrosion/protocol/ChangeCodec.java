@@ -4,7 +4,6 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.protocol.broadcast.VersionPart;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,20 +41,15 @@ final class ChangeCodec {
                 words.putIfAbsent(change.ts(), words.size());
             }
         }
-        out.varint(words.size());
-        words.keySet().forEach(out::text);
-        out.varint(parts.size());
-        for (VersionPart part : parts) {
+        out.list(words.keySet(), out::text);
+        out.list(parts, part -> {
             out.actor(part.actor());
             out.varint(part.version());
             out.varint(part.fromSeq());
             out.varint(part.toSeq());
             out.bool(part.last());
-            out.varint(part.changes().size());
-            for (Change change : part.changes()) {
-                write(out, change, words);
-            }
-        }
+            out.list(part.changes(), change -> write(out, change, words));
+        });
         if (parts.stream().anyMatch(part -> flags(part) != 0)) {
             out.field(Feature.WHOLE_ROWS, field -> parts.forEach(part -> field.u8(flags(part))));
         }
@@ -66,18 +60,9 @@ final class ChangeCodec {
     }
 
     static List<VersionPart> read(ByteReader in) {
-        int wordCount = in.count(MIN_WORD_BYTES);
-        List<String> words = new ArrayList<>(wordCount);
-        for (int i = 0; i < wordCount; i++) {
-            words.add(in.text());
-        }
-        int partCount = in.count(MIN_PART_BYTES);
-        List<VersionPart> parts = new ArrayList<>(partCount);
+        List<String> words = in.list(MIN_WORD_BYTES, in::text);
         ByteReader flags = in.field(Feature.WHOLE_ROWS);
-        for (int i = 0; i < partCount; i++) {
-            parts.add(readPart(in, words, flags == null ? 0 : flags.u8()));
-        }
-        return parts;
+        return in.list(MIN_PART_BYTES, () -> readPart(in, words, flags == null ? 0 : flags.u8()));
     }
 
     private static VersionPart readPart(ByteReader in, List<String> words, int flags) {
@@ -86,11 +71,7 @@ final class ChangeCodec {
         long fromSeq = in.number();
         long toSeq = in.number();
         boolean last = in.bool();
-        int count = in.count(MIN_CHANGE_BYTES);
-        List<Change> changes = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            changes.add(readChange(in, words, actor, version));
-        }
+        List<Change> changes = in.list(MIN_CHANGE_BYTES, () -> readChange(in, words, actor, version));
         return new VersionPart(
                 actor, version, fromSeq, toSeq, last, changes, (flags & FILLS_CELLS) != 0, (flags & INTACT) != 0);
     }

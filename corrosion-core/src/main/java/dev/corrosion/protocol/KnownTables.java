@@ -24,18 +24,13 @@ public record KnownTables(List<Long> own, long digest, List<TableDeclaration> de
     }
 
     void write(ByteWriter out) {
-        out.varint(own.size());
-        own.forEach(out::fixed64);
+        out.list(own, out::fixed64);
         out.fixed64(digest);
-        out.varint(declarations.size());
-        declarations.forEach(declaration -> out.blob(declaration.bytes()));
+        out.list(declarations, declaration -> out.blob(declaration.bytes()));
     }
 
     static KnownTables read(ByteReader in) {
-        List<Long> own = new ArrayList<>();
-        for (int i = within(in.count(Long.BYTES), MAX_DECLARATIONS); i > 0; i--) {
-            own.add(in.fixed64());
-        }
+        List<Long> own = in.repeat(within(in.count(Long.BYTES), MAX_DECLARATIONS), in::fixed64);
         long digest = in.fixed64();
         List<TableDeclaration> declarations = new ArrayList<>();
         int size = 0;

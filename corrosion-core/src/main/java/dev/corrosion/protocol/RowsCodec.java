@@ -21,20 +21,17 @@ final class RowsCodec {
 
     static void write(ByteWriter out, RowsIncomplete question) {
         out.type(MessageType.ROWS_INCOMPLETE);
-        out.varint(question.rows().size());
-        for (IncompleteRow row : question.rows()) {
+        out.list(question.rows(), row -> {
             out.text(row.table());
             out.blob(row.key().packed());
             out.varint(row.cl());
-            out.varint(row.missing().size());
-            row.missing().forEach(out::text);
-        }
+            out.list(row.missing(), out::text);
+        });
     }
 
     static void write(ByteWriter out, RowsConfirmed answer) {
         out.type(MessageType.ROWS_CONFIRMED);
-        out.varint(answer.whole().size());
-        answer.whole().forEach(out::bool);
+        out.list(answer.whole(), out::bool);
     }
 
     static RowsIncomplete readQuestion(ByteReader in) {

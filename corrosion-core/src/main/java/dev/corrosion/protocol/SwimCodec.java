@@ -10,7 +10,6 @@ import dev.corrosion.protocol.membership.Rumor;
 import dev.corrosion.protocol.membership.SwimPacket;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,14 +60,13 @@ public final class SwimCodec {
     static void write(ByteWriter out, SwimPacket packet) {
         writeMember(out, packet.from(), 0);
         writeBody(out, packet.body());
-        out.varint(packet.gossip().size());
-        for (Rumor rumor : packet.gossip()) {
+        out.list(packet.gossip(), rumor -> {
             ActorId accuser = rumor.accuser();
             writeMember(out, rumor.member(), accuser == null ? 0 : ACCUSED);
             if (accuser != null) {
                 out.actor(accuser);
             }
-        }
+        });
         if (!packet.software().isEmpty()) {
             out.field(Feature.NEIGHBOURS, field -> writeSoftware(field, packet));
         }
@@ -80,16 +78,12 @@ public final class SwimCodec {
                 .map(rumor -> packet.software().getOrDefault(rumor.member().id(), ""))
                 .toList();
         List<String> distinct = versions.stream().distinct().toList();
-        out.varint(distinct.size());
-        distinct.forEach(out::text);
+        out.list(distinct, out::text);
         versions.forEach(version -> out.varint(distinct.indexOf(version)));
     }
 
     private static Map<ActorId, String> readRumoredSoftware(ByteReader in, List<Rumor> gossip) {
-        List<String> distinct = new ArrayList<>();
-        for (int left = in.count(1); left > 0; left--) {
-            distinct.add(Software.printable(in.text()));
-        }
+        List<String> distinct = in.list(1, () -> Software.printable(in.text()));
         Map<ActorId, String> software = new HashMap<>();
         for (Rumor rumor : gossip) {
             long index = in.number();
@@ -106,11 +100,7 @@ public final class SwimCodec {
     static SwimPacket readPacket(ByteReader in) {
         MemberRecord from = readMember(in);
         SwimPacket.Body body = readBody(in);
-        int count = in.count(MIN_MEMBER_BYTES);
-        List<Rumor> gossip = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            gossip.add(readRumor(in));
-        }
+        List<Rumor> gossip = in.list(MIN_MEMBER_BYTES, () -> readRumor(in));
         ByteReader software = in.field(Feature.NEIGHBOURS);
         return new SwimPacket(from, body, gossip, software == null ? Map.of() : readRumoredSoftware(software, gossip));
     }
@@ -118,8 +108,7 @@ public final class SwimCodec {
     static void write(ByteWriter out, PushPull view) {
         writeMember(out, view.from(), 0);
         out.fixed64(view.digest());
-        out.varint(view.members().size());
-        view.members().forEach(member -> writeMember(out, member, 0));
+        out.list(view.members(), member -> writeMember(out, member, 0));
         if (!view.software().isEmpty()) {
             out.field(Feature.MEMBER_SOFTWARE, field -> view.members()
                     .forEach(member -> field.text(view.software().getOrDefault(member.id(), ""))));
@@ -129,11 +118,7 @@ public final class SwimCodec {
     static PushPull readView(ByteReader in) {
         MemberRecord from = readMember(in);
         long digest = in.fixed64();
-        int count = in.count(MIN_MEMBER_BYTES);
-        List<MemberRecord> members = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            members.add(readMember(in));
-        }
+        List<MemberRecord> members = in.list(MIN_MEMBER_BYTES, () -> readMember(in));
         return new PushPull(from, digest, members, readSoftware(in.field(Feature.MEMBER_SOFTWARE), members));
     }
 

@@ -24,8 +24,6 @@ import dev.corrosion.protocol.sync.SyncMessage;
 import dev.corrosion.protocol.sync.SyncPhase;
 import dev.corrosion.protocol.sync.SyncRequest;
 import dev.corrosion.protocol.sync.VerifyMessage;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,8 +53,7 @@ final class SyncCodec {
             RowsCodec.write(out, answer);
         } else if (message instanceof SyncBuckets buckets) {
             out.type(MessageType.SYNC_BUCKETS);
-            out.varint(buckets.sums().size());
-            buckets.sums().forEach(out::fixed64);
+            out.list(buckets.sums(), out::fixed64);
             writeFingerprint(out, buckets.horizon());
         } else if (message instanceof SyncRequest request) {
             out.type(MessageType.SYNC_REQUEST);
@@ -81,11 +78,10 @@ final class SyncCodec {
             writeQuorum(out, holds.quorum());
         } else if (message instanceof SyncFetch fetch) {
             out.type(MessageType.SYNC_FETCH);
-            out.varint(fetch.wanted().size());
-            for (SyncFetch.Wanted wanted : fetch.wanted()) {
+            out.list(fetch.wanted(), wanted -> {
                 out.actor(wanted.actor());
                 Wire.writeRanges(out, wanted.versions().ranges());
-            }
+            });
             writeFingerprint(out, fetch.horizon());
         } else if (message instanceof VerifyMessage verify) {
             VerifyCodec.write(out, verify);
@@ -119,7 +115,7 @@ final class SyncCodec {
             case SYNC_EQUAL -> new SyncEqual(readConsistent(in), readPhase(in), readQuorum(in));
             case ROWS_INCOMPLETE -> RowsCodec.readQuestion(in);
             case ROWS_CONFIRMED -> RowsCodec.readAnswer(in);
-            case SYNC_BUCKETS -> new SyncBuckets(readSums(in), readFingerprint(in));
+            case SYNC_BUCKETS -> new SyncBuckets(in.list(Long.BYTES, in::fixed64), readFingerprint(in));
             case SYNC_REQUEST -> readRequest(in);
             case HORIZON_MISMATCH -> new HorizonMismatch(readHorizon(in), in.bool());
             case SYNC_HOLDS ->
@@ -163,15 +159,13 @@ final class SyncCodec {
         if (!quorum.equals(QuorumView.COMPLETE)) {
             out.field(Feature.QUORUM, field -> {
                 field.bool(quorum.current());
-                field.varint(quorum.absent().size());
-                quorum.absent().forEach(field::actor);
+                field.list(quorum.absent(), field::actor);
             });
         }
         if (quorum.votes() > 0 || !quorum.heard().isEmpty()) {
             out.field(Feature.NEIGHBOURS, field -> {
                 field.varint(quorum.votes());
-                field.varint(quorum.heard().size());
-                quorum.heard().forEach((member, age) -> {
+                field.map(quorum.heard(), (member, age) -> {
                     field.actor(member);
                     field.varint(age);
                 });
@@ -185,25 +179,17 @@ final class SyncCodec {
             return QuorumView.COMPLETE;
         }
         boolean current = field.bool();
-        List<ActorId> absent = new ArrayList<>();
-        for (int i = field.count(ActorId.BYTES); i > 0; i--) {
-            absent.add(field.actor());
-        }
-        Map<ActorId, Long> heard = new TreeMap<>();
+        List<ActorId> absent = field.list(ActorId.BYTES, field::actor);
         ByteReader ages = in.field(Feature.NEIGHBOURS);
         long votes = ages == null ? 0 : ages.number();
-        if (ages != null) {
-            for (int left = ages.count(ActorId.BYTES + 1); left > 0; left--) {
-                heard.put(ages.actor(), ages.number());
-            }
-        }
+        Map<ActorId, Long> heard =
+                new TreeMap<>(ages == null ? Map.of() : ages.map(ActorId.BYTES + 1, ages::actor, ages::number));
         return new QuorumView(current, absent, heard, votes);
     }
 
     private static void writeRequest(ByteWriter out, SyncRequest request) {
         out.u8(request.bits());
-        out.varint(request.buckets().size());
-        new TreeSet<>(request.buckets()).forEach(out::u8);
+        out.list(new TreeSet<>(request.buckets()), out::u8);
         out.fixed64(request.rest());
         writeHolds(out, request.holds());
         writeFingerprint(out, request.horizon());
@@ -224,22 +210,8 @@ final class SyncCodec {
                 bits, buckets, in.fixed64(), readHolds(in), readFingerprint(in), in.bool() ? readHorizon(in) : null);
     }
 
-    private static List<Long> readSums(ByteReader in) {
-        int count = in.count(Long.BYTES);
-        List<Long> sums = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            sums.add(in.fixed64());
-        }
-        return sums;
-    }
-
     private static List<SyncFetch.Wanted> readWanted(ByteReader in) {
-        int count = in.count(ActorId.BYTES + 1);
-        List<SyncFetch.Wanted> wanted = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            wanted.add(new SyncFetch.Wanted(in.actor(), RangeSet.of(Wire.readRanges(in))));
-        }
-        return wanted;
+        return in.list(ActorId.BYTES + 1, () -> new SyncFetch.Wanted(in.actor(), RangeSet.of(Wire.readRanges(in))));
     }
 
     static void writeFingerprint(ByteWriter out, Fingerprint fingerprint) {
@@ -252,8 +224,7 @@ final class SyncCodec {
     }
 
     static void writeHolds(ByteWriter out, Map<ActorId, ActorVersions> holds) {
-        out.varint(holds.size());
-        holds.forEach((actor, versions) -> {
+        out.map(holds, (actor, versions) -> {
             out.actor(actor);
             out.varint(versions.head());
             Wire.writeRanges(out, versions.gaps().ranges());
@@ -261,12 +232,8 @@ final class SyncCodec {
     }
 
     static Map<ActorId, ActorVersions> readHolds(ByteReader in) {
-        int count = in.count(ActorId.BYTES + 2);
-        Map<ActorId, ActorVersions> holds = new HashMap<>();
-        for (int i = 0; i < count; i++) {
-            holds.put(in.actor(), new ActorVersions(in.number(), RangeSet.of(Wire.readRanges(in))));
-        }
-        return holds;
+        return in.map(
+                ActorId.BYTES + 2, in::actor, () -> new ActorVersions(in.number(), RangeSet.of(Wire.readRanges(in))));
     }
 
     private static @Nullable Epoch readEpoch(ByteReader in) {
@@ -279,36 +246,25 @@ final class SyncCodec {
     }
 
     private static void writeVersions(ByteWriter out, Map<ActorId, Long> versions) {
-        out.varint(versions.size());
-        versions.forEach((actor, version) -> {
+        out.map(versions, (actor, version) -> {
             out.actor(actor);
             out.varint(version);
         });
     }
 
     private static Map<ActorId, Long> readVersions(ByteReader in) {
-        Map<ActorId, Long> versions = new HashMap<>();
-        for (int i = in.count(ActorId.BYTES + 1); i > 0; i--) {
-            versions.put(in.actor(), in.number());
-        }
-        return versions;
+        return in.map(ActorId.BYTES + 1, in::actor, in::number);
     }
 
     private static void writeHorizon(ByteWriter out, Horizon horizon) {
         writeVersions(out, horizon.versions());
-        out.varint(horizon.floors().size());
-        horizon.floors().forEach((table, cl) -> {
+        out.map(horizon.floors(), (table, cl) -> {
             out.text(table);
             out.varint(cl);
         });
     }
 
     private static Horizon readHorizon(ByteReader in) {
-        Map<ActorId, Long> versions = readVersions(in);
-        Map<String, Long> floors = new HashMap<>();
-        for (int i = in.count(2); i > 0; i--) {
-            floors.put(in.text(), in.number());
-        }
-        return new Horizon(versions, floors);
+        return new Horizon(readVersions(in), in.map(2, in::text, in::number));
     }
 }

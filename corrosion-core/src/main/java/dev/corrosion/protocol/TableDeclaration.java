@@ -2,7 +2,6 @@ package dev.corrosion.protocol;
 
 import dev.corrosion.ledger.Fingerprint;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -28,15 +27,14 @@ public record TableDeclaration(String application, TableShape shape, long since)
         ByteWriter out = new ByteWriter(256);
         out.text(application);
         out.text(shape.name());
-        out.varint(shape.columns().size());
-        for (TableShape.Column column : shape.columns()) {
+        out.list(shape.columns(), column -> {
             out.text(column.name());
             out.text(column.type());
             out.u8(column.key());
             out.text(column.defaultValue());
             out.text(column.collation());
             out.text(column.constraints());
-        }
+        });
         out.bool(shape.withoutRowid());
         out.varint(since);
         return out.toBytes();
@@ -51,10 +49,8 @@ public record TableDeclaration(String application, TableShape shape, long since)
         if (count > TableShape.MAX_COLUMNS) {
             throw new ProtocolException("a table with " + count + " columns");
         }
-        List<TableShape.Column> columns = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            columns.add(new TableShape.Column(in.text(), in.text(), in.u8(), in.text(), in.text(), in.text()));
-        }
+        List<TableShape.Column> columns = in.repeat(
+                count, () -> new TableShape.Column(in.text(), in.text(), in.u8(), in.text(), in.text(), in.text()));
         return new TableDeclaration(application, new TableShape(table, columns, in.bool()), in.number());
     }
 }

@@ -13,7 +13,6 @@ import dev.corrosion.protocol.sync.VerifyRanges;
 import dev.corrosion.protocol.sync.VerifyRepair;
 import dev.corrosion.protocol.sync.VerifyRows;
 import dev.corrosion.protocol.sync.VerifyStates;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,24 +37,21 @@ final class VerifyCodec {
         if (message instanceof VerifyRanges request) {
             out.type(MessageType.VERIFY_RANGES);
             SyncCodec.writeFingerprint(out, request.horizon());
-            out.varint(request.ranges().size());
-            for (VerifyRanges.Range range : request.ranges()) {
+            out.list(request.ranges(), range -> {
                 writeScope(out, range.scope());
                 out.blob(range.keys().after().packed());
                 out.blob(range.keys().upTo().packed());
                 out.varint(range.rows());
                 SyncCodec.writeFingerprint(out, range.sum());
-            }
+            });
         } else if (message instanceof VerifyFound found) {
             out.type(MessageType.VERIFY_FOUND);
-            out.varint(found.answers().size());
-            found.answers().forEach(answer -> writeAnswer(out, answer));
+            out.list(found.answers(), answer -> writeAnswer(out, answer));
         } else if (message instanceof VerifyRows request) {
             out.type(MessageType.VERIFY_ROWS);
             SyncCodec.writeFingerprint(out, request.horizon());
             writeScope(out, request.scope());
-            out.varint(request.keys().size());
-            request.keys().forEach(key -> out.blob(key.packed()));
+            out.list(request.keys(), key -> out.blob(key.packed()));
         } else if (message instanceof VerifyStates states) {
             out.type(MessageType.VERIFY_STATES);
             SyncCodec.writeHolds(out, states.holds());
@@ -89,11 +85,7 @@ final class VerifyCodec {
     private static <T> List<T> list(ByteReader in, int minBytes, Function<ByteReader, T> each) {
         int count = in.count(minBytes);
         VerifyMessage.requireBounded(count);
-        List<T> list = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            list.add(each.apply(in));
-        }
-        return list;
+        return in.repeat(count, () -> each.apply(in));
     }
 
     private static void writeScope(ByteWriter out, TableScope scope) {
@@ -102,22 +94,14 @@ final class VerifyCodec {
         List<String> columns = scope.columns();
         out.bool(columns != null);
         if (columns != null) {
-            out.varint(columns.size());
-            columns.forEach(out::text);
+            out.list(columns, out::text);
         }
     }
 
     private static TableScope readScope(ByteReader in) {
         String table = in.text();
         long schema = in.fixed64();
-        if (!in.bool()) {
-            return new TableScope(table, schema, null);
-        }
-        int count = columnCount(in, 1);
-        List<String> columns = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            columns.add(in.text());
-        }
+        List<String> columns = in.bool() ? in.repeat(columnCount(in, 1), in::text) : null;
         return new TableScope(table, schema, columns);
     }
 
@@ -143,25 +127,22 @@ final class VerifyCodec {
             out.u8(EQUAL);
         } else if (answer instanceof VerifyFound.Parts parts) {
             out.u8(PARTS);
-            out.varint(parts.parts().size());
-            for (VerifyFound.Part part : parts.parts()) {
+            out.list(parts.parts(), part -> {
                 out.blob(part.upTo().packed());
                 out.varint(part.rows());
                 SyncCodec.writeFingerprint(out, part.sum());
-            }
+            });
             out.bool(parts.rest());
         } else if (answer instanceof VerifyFound.Rows rows) {
             out.u8(ALL_ROWS);
-            out.varint(rows.rows().size());
-            for (RowDigest row : rows.rows()) {
+            out.list(rows.rows(), row -> {
                 out.blob(row.key().packed());
                 SyncCodec.writeFingerprint(out, row.fingerprint());
-            }
+            });
         } else if (answer instanceof VerifyFound.OtherSchema schema) {
             out.u8(OTHER_SCHEMA);
             out.fixed64(schema.key());
-            out.varint(schema.columns().size());
-            schema.columns().forEach((column, declared) -> {
+            out.map(schema.columns(), (column, declared) -> {
                 out.text(column);
                 out.fixed64(declared);
             });
@@ -202,19 +183,17 @@ final class VerifyCodec {
     }
 
     private static void writeRows(ByteWriter out, List<RowState> rows) {
-        out.varint(rows.size());
-        for (RowState row : rows) {
+        out.list(rows, row -> {
             out.blob(row.key().packed());
             out.signed(row.cl());
             out.u8((row.present() ? PRESENT : 0) | (row.regular() ? REGULAR : 0));
             writeStamp(out, row.sentinel());
-            out.varint(row.cells().size());
-            for (RowState.Cell cell : row.cells()) {
+            out.list(row.cells(), cell -> {
                 out.text(cell.column());
                 writeStamp(out, cell.stamp());
                 ChangeCodec.writeValue(out, cell.value());
-            }
-        }
+            });
+        });
     }
 
     private static RowState readRow(ByteReader in) {
@@ -222,11 +201,8 @@ final class VerifyCodec {
         long cl = in.signed();
         int flags = in.u8();
         SiteStamp sentinel = readStamp(in);
-        int count = columnCount(in, 3);
-        List<RowState.Cell> cells = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            cells.add(new RowState.Cell(in.text(), readStamp(in), ChangeCodec.readValue(in)));
-        }
+        List<RowState.Cell> cells = in.repeat(
+                columnCount(in, 3), () -> new RowState.Cell(in.text(), readStamp(in), ChangeCodec.readValue(in)));
         return new RowState(key, cl, (flags & PRESENT) != 0, (flags & REGULAR) != 0, sentinel, cells);
     }
 

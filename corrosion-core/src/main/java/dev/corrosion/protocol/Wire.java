@@ -16,7 +16,6 @@ import dev.corrosion.protocol.membership.SwimPacket;
 import dev.corrosion.protocol.message.ClockReading;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.protocol.sync.SyncMessage;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -174,24 +173,20 @@ public final class Wire {
     }
 
     static void writeRanges(ByteWriter out, List<VersionRange> ranges) {
-        out.varint(ranges.size());
-        for (VersionRange range : ranges) {
+        out.list(ranges, range -> {
             out.varint(range.first());
             out.varint(range.size());
-        }
+        });
     }
 
     static List<VersionRange> readRanges(ByteReader in) {
-        int count = in.count(2);
-        List<VersionRange> ranges = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
+        return in.list(2, () -> {
             long first = in.number();
             long last = first + in.number() - 1;
             if (last > ByteReader.MAX_NUMBER) {
                 throw new ProtocolException("a range of versions is out of bounds");
             }
-            ranges.add(new VersionRange(first, last));
-        }
-        return ranges;
+            return new VersionRange(first, last);
+        });
     }
 }

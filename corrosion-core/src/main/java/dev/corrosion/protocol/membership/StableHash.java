@@ -19,7 +19,8 @@ public final class StableHash {
         return mix(hash + (salt + 1) * GOLDEN);
     }
 
-    private static long mix(long value) {
+    /** Lets each bit of the value affect the whole result. */
+    public static long mix(long value) {
         long z = value;
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
         z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
