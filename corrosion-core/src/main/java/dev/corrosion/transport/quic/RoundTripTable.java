@@ -1,8 +1,8 @@
 package dev.corrosion.transport.quic;
 
+import dev.corrosion.internal.BoundedMap;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -12,14 +12,7 @@ final class RoundTripTable {
     /** Maximum number of addresses. The one that was measured least recently is removed first. */
     static final int MAX_ADDRESSES = LinkTable.MAX_ROUTES;
 
-    private final Map<InetSocketAddress, Duration> measured = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<InetSocketAddress, Duration> eldest) {
-            return size() > MAX_ADDRESSES;
-        }
-    };
+    private final Map<InetSocketAddress, Duration> measured = BoundedMap.fifo(MAX_ADDRESSES);
 
     synchronized void measured(InetSocketAddress address, Duration roundTrip) {
         measured.remove(address);

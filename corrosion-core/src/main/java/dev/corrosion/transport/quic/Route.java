@@ -1,5 +1,6 @@
 package dev.corrosion.transport.quic;
 
+import dev.corrosion.internal.BackOff;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.quic.socket.DialSockets;
 import java.net.InetSocketAddress;
@@ -19,8 +20,7 @@ final class Route {
     /** Maximum number of messages that wait for a link, regardless of their size. */
     static final int MAX_WAITING = 1024;
 
-    private static final Duration FIRST_RETRY = Duration.ofMillis(250);
-    private static final Duration LAST_RETRY = Duration.ofSeconds(5);
+    private static final BackOff RETRY = new BackOff(Duration.ofMillis(250), Duration.ofSeconds(5));
     private static final Duration REFUSED_RETRY = Duration.ofSeconds(15);
 
     private final InetSocketAddress address;
@@ -136,11 +136,9 @@ final class Route {
             takeNextSocket();
         }
         dialling = false;
-        long delay = refused
-                ? REFUSED_RETRY.toNanos()
-                : Math.min(LAST_RETRY.toNanos(), FIRST_RETRY.toNanos() << Math.min(failures, Byte.SIZE));
+        Duration delay = refused ? REFUSED_RETRY : RETRY.after(failures);
         failures++;
-        retryAt = now + delay;
+        retryAt = now + delay.toNanos();
     }
 
     /** Queues a message until there is a link. Returns false if too much is queued. */

@@ -2,9 +2,9 @@ package dev.corrosion.transport.quic;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
+import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.transport.identity.CertificateFacts;
 import java.security.cert.X509Certificate;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Certificate on the link that was last chosen for each actor. Written by the event loop, read by any thread. */
@@ -13,13 +13,10 @@ final class SeenCertificates {
     /** Maximum number of actors. The oldest entries are removed first. */
     static final int MAX_ACTORS = 4096;
 
-    private final Map<ActorId, NodeStatus.Certificate> seen = new LinkedHashMap<>();
+    private final Map<ActorId, NodeStatus.Certificate> seen = BoundedMap.fifo(MAX_ACTORS);
 
     synchronized void put(ActorId actor, X509Certificate certificate) {
         seen.remove(actor);
-        if (seen.size() >= MAX_ACTORS) {
-            seen.remove(seen.keySet().iterator().next());
-        }
         seen.put(actor, CertificateFacts.of(certificate));
     }
 

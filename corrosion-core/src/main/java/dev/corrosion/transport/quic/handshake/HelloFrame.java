@@ -2,6 +2,7 @@ package dev.corrosion.transport.quic.handshake;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.feature.Software;
+import dev.corrosion.internal.Texts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -9,7 +10,6 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
 
 /**
  * First frame of a link in each direction, called the greeting. Contains the listening address, which differs from the
@@ -36,9 +36,6 @@ public record HelloFrame(ActorId actorId, long instance, InetSocketAddress addre
 
     private static final int FIXED_BYTES = 1 + ActorId.BYTES + Long.BYTES + Short.BYTES + 2;
     private static final int MAX_PORT = 0xFFFF;
-
-    /** Control characters, direction marks and line separators. */
-    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
     /** Returns this greeting with another address. */
     public HelloFrame from(InetSocketAddress other) {
@@ -99,7 +96,7 @@ public record HelloFrame(ActorId actorId, long instance, InetSocketAddress addre
     private static String cluster(byte[] id) throws CharacterCodingException, RefusedException {
         String cluster =
                 StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(id)).toString();
-        if (UNPRINTABLE.matcher(cluster).find()) {
+        if (!Texts.printable(cluster).equals(cluster)) {
             throw new RefusedException(
                     "the cluster ID in the greeting contains control characters: change corrosion.cluster.id");
         }

@@ -1,9 +1,9 @@
 package dev.corrosion.transport.quic.handshake;
 
+import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.transport.TransportListener;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -27,7 +27,7 @@ public final class RefusalLog {
 
     private final TransportListener listener;
     private final LongSupplier nanoTime;
-    private final Map<InetSocketAddress, Long> reportedAt = new LinkedHashMap<>();
+    private final Map<InetSocketAddress, Long> reportedAt = BoundedMap.fifo(MAX_ADDRESSES);
     private long windowBegan;
     private int reports;
 
@@ -55,18 +55,12 @@ public final class RefusalLog {
     private void report(InetSocketAddress address, String message) {
         long now = nanoTime.getAsLong();
         Long before = reportedAt.get(address);
-        if (before != null && now - before < REPORT_INTERVAL.toNanos()) {
-            log.debug("{}", message);
-            return;
-        }
-        if (!mayReport(now)) {
+        boolean recent = before != null && now - before < REPORT_INTERVAL.toNanos();
+        if (recent || !mayReport(now)) {
             log.debug("{}", message);
             return;
         }
         reportedAt.remove(address);
-        if (reportedAt.size() >= MAX_ADDRESSES) {
-            reportedAt.remove(reportedAt.keySet().iterator().next());
-        }
         reportedAt.put(address, now);
         log.warn("{}", message);
         listener.onRefused(address, message);

@@ -1,5 +1,6 @@
 package dev.corrosion.transport.quic.socket;
 
+import dev.corrosion.internal.FailureLog;
 import dev.corrosion.transport.network.AdvertisedHost;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;
@@ -43,7 +44,7 @@ public final class AddressMonitor {
     private final Listener listener;
     private InetAddress advertised;
     private int misses;
-    private boolean failing;
+    private final FailureLog failedMoves = new FailureLog(log);
 
     /** @param advertised address of this machine that is used at first */
     public AddressMonitor(
@@ -81,7 +82,7 @@ public final class AddressMonitor {
         InetAddress found = result.advertised();
         if (found.equals(advertised)) {
             misses = 0;
-            failing = false;
+            failedMoves.succeeded();
         } else if (advertised.isLoopbackAddress() || ++misses >= MAX_MISSES) {
             return listener.onMoved(found).whenCompleteAsync((done, failure) -> moved(found, failure), loop);
         }
@@ -96,13 +97,13 @@ public final class AddressMonitor {
                     advertised.getHostAddress());
             misses = 0;
             advertised = to;
-        } else if (!failing) {
-            log.warn(
+            failedMoves.succeeded();
+        } else {
+            failedMoves.failed(
                     "Failed to move to {}, the new address of this machine; retrying every {} s",
                     to.getHostAddress(),
                     INTERVAL.toSeconds(),
                     failure);
         }
-        failing = failure != null;
     }
 }
