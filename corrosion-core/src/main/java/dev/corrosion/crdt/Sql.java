@@ -11,7 +11,7 @@ public final class Sql {
 
     private Sql() {}
 
-    public static String list(List<String> parts, Function<String, String> each) {
+    public static <T> String list(List<T> parts, Function<T, String> each) {
         return parts.stream().map(each).collect(Collectors.joining(", "));
     }
 
@@ -26,5 +26,12 @@ public final class Sql {
     /** Returns {@code "a" = ? AND "b" = ?}. */
     public static String equalTo(List<String> names) {
         return names.stream().map(name -> SqlNames.quote(name) + " = ?").collect(Collectors.joining(" AND "));
+    }
+
+    /** Returns a further condition, such as {@code AND (a, b) > (?, ?)}, with a parameter for each part of the key; none for an empty key. */
+    public static String andKey(String columns, String operator, List<ScanPosition.Part> key) {
+        // Without the plus, CAST would give the column text affinity, and SQLite would not use the primary key.
+        String values = list(key, part -> part.isText() ? "+CAST(? AS TEXT)" : "?");
+        return key.isEmpty() ? "" : " AND (" + columns + ")" + operator + "(" + values + ")";
     }
 }

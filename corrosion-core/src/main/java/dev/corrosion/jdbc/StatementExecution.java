@@ -53,9 +53,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
         if (kind == Kind.UPDATE && !sql.writes()) {
             throw new SQLException("executeUpdate cannot run a query: " + sql.text());
         }
-        BorrowedConnection current = begin(connection.borrow(sql, statement.queryTimeout()));
-        boolean done = false;
-        try {
+        begin(connection.borrow(sql, statement.queryTimeout()), current -> {
             ResultSet found = statement.use(current, driver -> run(current, driver, entry, kind, keys));
             if (found == null) {
                 finish();
@@ -63,12 +61,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
                 rows = JdbcResultSet.of(connection.lock(), current, found, this);
                 result = rows.proxy();
             }
-            done = true;
-        } finally {
-            if (!done) {
-                fail();
-            }
-        }
+        });
     }
 
     private @Nullable ResultSet run(
@@ -105,21 +98,14 @@ final class StatementExecution implements JdbcResultSet.Owner {
      * @param counts receives the number of rows changed by each statement, even if a later one fails
      */
     void runAll(List<BoundStatement> entries, GeneratedKeys keys, List<Long> counts) throws SQLException {
-        BorrowedConnection current = begin(connection.borrow(sql, statement.queryTimeout()));
-        boolean done = false;
-        try {
+        begin(connection.borrow(sql, statement.queryTimeout()), current -> {
             for (BoundStatement entry : entries) {
                 counts.add(
                         Objects.requireNonNull(statement.use(current, driver -> runOne(current, driver, entry, keys))));
             }
             reusable = true;
             finish();
-            done = true;
-        } finally {
-            if (!done) {
-                fail();
-            }
-        }
+        });
     }
 
     private long runOne(BorrowedConnection current, Connection driver, BoundStatement entry, GeneratedKeys keys)
@@ -147,16 +133,9 @@ final class StatementExecution implements JdbcResultSet.Owner {
 
     /** Prepares the statement without running it. */
     void describe() throws SQLException {
-        BorrowedConnection current = begin(connection.borrowToDescribe());
-        boolean done = false;
-        try {
+        begin(connection.borrowToDescribe(), current -> {
             open = current.use(driver -> current.prepare(driver, sql.text()));
-            done = true;
-        } finally {
-            if (!done) {
-                fail();
-            }
-        }
+        });
     }
 
     @Nullable ResultSetMetaData resultMetaData() throws SQLException {
@@ -182,9 +161,19 @@ final class StatementExecution implements JdbcResultSet.Owner {
         return JdbcResultSet.forwarding(connection.lock(), current, ParameterMetaData.class, metaData);
     }
 
-    private BorrowedConnection begin(BorrowedConnection current) {
+    private interface Start {
+        void run(BorrowedConnection current) throws SQLException;
+    }
+
+    /** Starts the execution on a connection, and gives the connection back if that fails. */
+    private void begin(BorrowedConnection current, Start start) throws SQLException {
         borrowed = current;
-        return current;
+        try {
+            start.run(current);
+        } catch (Throwable e) {
+            fail();
+            throw e;
+        }
     }
 
     boolean isOpen() {

@@ -2,16 +2,15 @@ package dev.corrosion.schema;
 
 import static dev.corrosion.sql.SqlNames.quote;
 
+import dev.corrosion.crdt.Sql;
 import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +68,7 @@ final class TableReplacement {
                 .map(TableShape.Column::name)
                 .filter(column -> after.column(column).isPresent())
                 .toList();
-        String names = common.stream().map(SqlNames::quote).collect(Collectors.joining(", "));
+        String names = Sql.names(common);
         statement.execute(TableRebuild.create(sql));
         try {
             statement.execute("INSERT OR ABORT INTO " + TableRebuild.NEW + " (" + names + ") SELECT " + names + " FROM "

@@ -78,14 +78,6 @@ final class ReaderPool implements AutoCloseable {
      * Runs a read.
      *
      * @param timeout maximum time for waiting and running together
-     */
-    <T> T read(ReadTask<T> task, Duration timeout) {
-        return read(task, timeout, null);
-    }
-
-    /**
-     * Runs a read.
-     *
      * @param between called after the last commit that the snapshot contains and before the next one
      */
     <T> T read(ReadTask<T> task, Duration timeout, @Nullable Runnable between) {

@@ -171,16 +171,9 @@ public final class RowReader {
     }
 
     private static String where(List<Bound> bounds, String keys) {
-        StringBuilder where = new StringBuilder();
-        for (Bound bound : bounds) {
-            // As in ClockRange: without the plus, SQLite would not use the primary key.
-            String values = bound.key().stream()
-                    .map(part -> part.isText() ? "+CAST(? AS TEXT)" : "?")
-                    .collect(Collectors.joining(", "));
-            where.append(" AND (").append(keys).append(')').append(bound.operator());
-            where.append('(').append(values).append(')');
-        }
-        return where.toString();
+        return bounds.stream()
+                .map(bound -> Sql.andKey(keys, bound.operator(), bound.key()))
+                .collect(Collectors.joining());
     }
 
     private RowState read(ResultSet row) throws SQLException {

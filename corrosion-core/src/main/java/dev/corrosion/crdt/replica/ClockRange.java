@@ -2,6 +2,7 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.ScanPosition;
+import dev.corrosion.crdt.Sql;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.PreparedStatement;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Bounded range of records of one row table in primary key order. Valid within the transaction that created it. */
 final class ClockRange {
@@ -71,7 +73,7 @@ final class ClockRange {
                 .collect(Collectors.joining(", "));
         PreparedStatement select = statements.get(
                 "SELECT " + values + " FROM " + rows() + where() + " ORDER BY " + clock.keys() + " LIMIT 1 OFFSET ?");
-        select.setInt(bind(select), n - 1);
+        select.setInt(SqlValues.bindAll(select, 1, bounds()), n - 1);
         List<ScanPosition.Part> key = new ArrayList<>(parts);
         try (ResultSet row = select.executeQuery()) {
             if (row.next()) {
@@ -86,36 +88,18 @@ final class ClockRange {
 
     /** Selects the tombstones in this range. */
     ResultSet tombstones(PreparedStatements statements, String columns) throws SQLException {
-        PreparedStatement select =
-                statements.get("SELECT " + columns + " FROM " + rows() + where() + " AND " + ClockTables.IS_TOMBSTONE);
-        bind(select);
-        return select.executeQuery();
+        String select = "SELECT " + columns + " FROM " + rows() + where() + " AND " + ClockTables.IS_TOMBSTONE;
+        return statements.bound(select, bounds()).executeQuery();
     }
 
     private String where() {
-        return " WHERE true" + compared(" > ", after) + compared(" <= ", upTo);
+        return " WHERE true" + Sql.andKey(clock.keys(), " > ", after) + Sql.andKey(clock.keys(), " <= ", upTo);
     }
 
-    private String compared(String operator, List<ScanPosition.Part> key) {
-        if (key.isEmpty()) {
-            return "";
-        }
-        // Without the plus, CAST would give the column text affinity, and SQLite would not use the primary key.
-        String values = key.stream()
-                .map(part -> part.isText() ? "+CAST(? AS TEXT)" : "?")
-                .collect(Collectors.joining(", "));
-        return " AND (" + clock.keys() + ")" + operator + "(" + values + ")";
-    }
-
-    /** Binds the bounds and returns the index of the next parameter. */
-    private int bind(PreparedStatement statement) throws SQLException {
-        int index = 1;
-        for (ScanPosition.Part part : after) {
-            SqlValues.bind(statement, index++, part.value());
-        }
-        for (ScanPosition.Part part : upTo) {
-            SqlValues.bind(statement, index++, part.value());
-        }
-        return index;
+    /** Returns the parameters of {@link #where}. */
+    private List<Object> bounds() {
+        return Stream.concat(after.stream(), upTo.stream())
+                .map(ScanPosition.Part::value)
+                .toList();
     }
 }

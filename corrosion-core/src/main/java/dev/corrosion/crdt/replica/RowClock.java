@@ -63,17 +63,13 @@ final class RowClock {
     }
 
     private boolean hasRecords() throws SQLException {
-        PreparedStatement select = statements.get(clock.selectKnown);
-        SqlValues.bindAll(select, 1, key);
-        try (ResultSet rows = select.executeQuery()) {
+        try (ResultSet rows = statements.bound(clock.selectKnown, key).executeQuery()) {
             return rows.next();
         }
     }
 
     private void load() throws SQLException {
-        PreparedStatement select = statements.get(clock.selectRow);
-        SqlValues.bindAll(select, 1, key);
-        try (ResultSet rows = select.executeQuery()) {
+        try (ResultSet rows = statements.bound(clock.selectRow, key).executeQuery()) {
             while (rows.next()) {
                 if (!known) {
                     loadBase(rows);
@@ -218,9 +214,7 @@ final class RowClock {
     }
 
     private void deleteApart() throws SQLException {
-        PreparedStatement delete = statements.get(clock.deleteCells);
-        SqlValues.bindAll(delete, 1, key);
-        delete.executeUpdate();
+        statements.bound(clock.deleteCells, key).executeUpdate();
         storedApart.clear();
     }
 

@@ -9,7 +9,6 @@ import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -121,7 +119,8 @@ public final class RowLookup implements AutoCloseable {
         }
         ClockTables clock = new ClockTables(known.get());
         String where = " WHERE " + clock.isKey("r.") + " AND r.cl = 1 AND r.n > 0 AND r.cv > 1";
-        bound(
+        statements
+                .bound(
                         "INSERT OR IGNORE INTO " + clock.cells() + " (" + clock.keys() + ", " + ClockTables.CELL_COLUMNS
                                 + ") SELECT " + clock.keys("r.")
                                 + ", c.id, r.cv, r.actor, r.version, r.seq + c.id, r.ts FROM " + clock.rows()
@@ -134,7 +133,8 @@ public final class RowLookup implements AutoCloseable {
         parameters.add(creation.version());
         parameters.add(creation.actor().bytes());
         parameters.addAll(key);
-        bound(
+        statements
+                .bound(
                         "UPDATE " + clock.rows() + " AS r SET cv = 1, version = ?,"
                                 + " actor = (SELECT a.id FROM __corrosion_actor a WHERE a.actor = ?)" + where,
                         parameters)
@@ -183,9 +183,7 @@ public final class RowLookup implements AutoCloseable {
         if (written.isEmpty() || table.columns().isEmpty()) {
             return;
         }
-        String isKey = table.key().stream()
-                .map(column -> SqlNames.quote(column) + " = ?")
-                .collect(Collectors.joining(" AND "));
+        String isKey = Sql.equalTo(table.key());
         try (ResultSet row = query(
                 "SELECT " + Sql.names(table.columns()) + " FROM " + SqlNames.quote(table.name()) + " WHERE " + isKey,
                 key)) {
@@ -235,13 +233,7 @@ public final class RowLookup implements AutoCloseable {
     }
 
     private ResultSet query(String sql, List<@Nullable Object> parameters) throws SQLException {
-        return bound(sql, parameters).executeQuery();
-    }
-
-    private PreparedStatement bound(String sql, List<@Nullable Object> parameters) throws SQLException {
-        PreparedStatement statement = statements.get(sql);
-        SqlValues.bindAll(statement, 1, parameters);
-        return statement;
+        return statements.bound(sql, parameters).executeQuery();
     }
 
     @Override

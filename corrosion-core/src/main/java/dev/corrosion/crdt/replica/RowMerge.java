@@ -207,10 +207,8 @@ final class RowMerge {
     }
 
     private Map<String, @Nullable Object> readValues() throws SQLException {
-        PreparedStatement select = statements.get(table.select());
-        SqlValues.bindAll(select, 1, key);
         Map<String, @Nullable Object> read = new HashMap<>();
-        try (ResultSet rows = select.executeQuery()) {
+        try (ResultSet rows = statements.bound(table.select(), key).executeQuery()) {
             if (rows.next()) {
                 for (int i = 0; i < table.columns().size(); i++) {
                     read.put(table.columns().get(i), SqlValues.read(rows, i + 1));
@@ -273,9 +271,7 @@ final class RowMerge {
     }
 
     private void deleteRow() throws SQLException {
-        PreparedStatement sql = statements.get(table.delete());
-        SqlValues.bindAll(sql, 1, key);
-        removed |= sql.executeUpdate() > 0;
+        removed |= statements.bound(table.delete(), key).executeUpdate() > 0;
         touched |= removed;
         written.clear();
         stored = null;
@@ -283,11 +279,7 @@ final class RowMerge {
     }
 
     private @Nullable String upsert() throws SQLException {
-        PreparedStatement sql = statements.get(table.upsert(List.copyOf(values.keySet())));
-        int index = SqlValues.bindAll(sql, 1, key);
-        for (Object value : values.values()) {
-            SqlValues.bind(sql, index++, value);
-        }
+        PreparedStatement sql = table.upsert(statements, key, values);
         try {
             touched |= sql.executeUpdate() > 0;
             return null;

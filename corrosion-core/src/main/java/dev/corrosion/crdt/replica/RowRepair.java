@@ -4,9 +4,7 @@ import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.SiteStamp;
-import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.PreparedStatements;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,7 +75,7 @@ final class RowRepair {
             }
         }
         if (made || !values.isEmpty()) {
-            write(values);
+            table.upsert(statements, key, values).executeUpdate();
         }
     }
 
@@ -100,17 +98,6 @@ final class RowRepair {
     }
 
     private void delete() throws SQLException {
-        PreparedStatement delete = statements.get(table.delete());
-        SqlValues.bindAll(delete, 1, key);
-        delete.executeUpdate();
-    }
-
-    private void write(Map<String, @Nullable Object> values) throws SQLException {
-        PreparedStatement upsert = statements.get(table.upsert(List.copyOf(values.keySet())));
-        int index = SqlValues.bindAll(upsert, 1, key);
-        for (Object value : values.values()) {
-            SqlValues.bind(upsert, index++, value);
-        }
-        upsert.executeUpdate();
+        statements.bound(table.delete(), key).executeUpdate();
     }
 }

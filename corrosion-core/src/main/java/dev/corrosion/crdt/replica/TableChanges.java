@@ -7,12 +7,12 @@ import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.PreparedStatements;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -75,12 +75,8 @@ final class TableChanges {
         if (hasOtherKey(pk)) {
             return 0;
         }
-        PreparedStatement select = statements.get("SELECT r.cl FROM " + clock.rows() + " r WHERE " + clock.isKey("r."));
-        int index = 1;
-        for (Object part : PackedKey.unpack(pk)) {
-            SqlValues.bind(select, index++, part);
-        }
-        try (ResultSet row = select.executeQuery()) {
+        String select = "SELECT r.cl FROM " + clock.rows() + " r WHERE " + clock.isKey("r.");
+        try (ResultSet row = statements.bound(select, PackedKey.unpack(pk)).executeQuery()) {
             return row.next() ? row.getLong(1) : 0;
         }
     }
@@ -100,11 +96,8 @@ final class TableChanges {
         String of = " WHERE actor = ?1 AND version = ?2)";
         String sql = "SELECT (SELECT total(iif(n = 0, 1, ?3 + (cl > 1))) FROM " + clock.rows() + of
                 + " + (SELECT count(*) FROM " + clock.cells() + of;
-        try (ResultSet row =
-                statements.query(sql, actor, version, table.columns().size())) {
-            row.next();
-            return row.getLong(1);
-        }
+        return Objects.requireNonNull(
+                statements.number(sql, actor, version, table.columns().size()));
     }
 
     long rowSeq(ResultSet row) throws SQLException {

@@ -10,7 +10,6 @@ import dev.corrosion.ledger.Horizon;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
@@ -105,21 +104,16 @@ public final class Tombstones {
 
     static Horizon horizon(PreparedStatements statements) throws SQLException {
         Map<String, Long> floors = new HashMap<>();
-        try (ResultSet rows = statements.query("SELECT name, cl FROM __corrosion_floor")) {
-            while (rows.next()) {
-                floors.put(rows.getString(1), rows.getLong(2));
-            }
-        }
+        statements.forEach(
+                "SELECT name, cl FROM __corrosion_floor", row -> floors.put(row.getString(1), row.getLong(2)));
         return new Horizon(versions(statements, "__corrosion_horizon"), floors);
     }
 
     private static Map<ActorId, Long> versions(PreparedStatements statements, String table) throws SQLException {
         Map<ActorId, Long> versions = new HashMap<>();
-        try (ResultSet rows = statements.query("SELECT actor, version FROM " + table)) {
-            while (rows.next()) {
-                versions.put(ActorId.of(rows.getBytes(1)), rows.getLong(2));
-            }
-        }
+        statements.forEach(
+                "SELECT actor, version FROM " + table,
+                row -> versions.put(ActorId.of(row.getBytes(1)), row.getLong(2)));
         return versions;
     }
 

@@ -2,8 +2,6 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.store.sqlite.PreparedStatements;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,15 +31,13 @@ final class UnknownTableRecords {
         Map<Long, ReplicatedTable> byId = new HashMap<>();
         known.forEach(table -> byId.put(table.id(), table));
         UnknownTableRecords unexplained = new UnknownTableRecords(statements);
-        PreparedStatement select = statements.get("SELECT t.id, c.id FROM __corrosion_table t"
-                + " LEFT JOIN __corrosion_column c ON c.tbl = t.id AND c.name IS NOT NULL");
-        try (ResultSet rows = select.executeQuery()) {
-            while (rows.next()) {
-                long table = rows.getLong(1);
-                int column = rows.getInt(2);
-                unexplained.look(table, rows.wasNull() ? null : column, byId.get(table));
-            }
-        }
+        String select = "SELECT t.id, c.id FROM __corrosion_table t"
+                + " LEFT JOIN __corrosion_column c ON c.tbl = t.id AND c.name IS NOT NULL";
+        statements.forEach(select, rows -> {
+            long table = rows.getLong(1);
+            int column = rows.getInt(2);
+            unexplained.look(table, rows.wasNull() ? null : column, byId.get(table));
+        });
         return unexplained;
     }
 

@@ -3,9 +3,12 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.Sql;
+import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.PreparedStatements;
-import java.util.HashMap;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -23,7 +26,7 @@ final class UserTable {
     private final String select;
     private final String delete;
     private final TableChanges changes;
-    private final Map<List<String>, String> upserts = new HashMap<>();
+    private final Map<List<String>, String> upserts = BoundedMap.fifo(MAX_UPSERTS);
     private @Nullable String guard;
 
     /** @param statements prepared statements of the writer connection */
@@ -85,18 +88,14 @@ final class UserTable {
         return guard;
     }
 
-    /** Returns the SQL that sets these columns of a row, and creates it if it does not exist. */
-    String upsert(List<String> columns) {
-        String known = upserts.get(columns);
-        if (known != null) {
-            return known;
-        }
-        if (upserts.size() == MAX_UPSERTS) {
-            upserts.clear();
-        }
-        String made = makeUpsert(columns);
-        upserts.put(columns, made);
-        return made;
+    /** Returns the statement that sets these values of a row, and creates the row if it does not exist. */
+    PreparedStatement upsert(
+            PreparedStatements statements, List<@Nullable Object> key, Map<String, @Nullable Object> values)
+            throws SQLException {
+        String sql = upserts.computeIfAbsent(List.copyOf(values.keySet()), this::makeUpsert);
+        PreparedStatement upsert = statements.bound(sql, key);
+        SqlValues.bindAll(upsert, key.size() + 1, values.values());
+        return upsert;
     }
 
     private String makeUpsert(List<String> columns) {

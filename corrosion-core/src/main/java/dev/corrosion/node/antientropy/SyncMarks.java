@@ -7,7 +7,6 @@ import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sync.SyncStateMachine.Memory;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -69,12 +68,8 @@ public final class SyncMarks {
 
     static boolean store(Connection connection, Memory memory) throws SQLException {
         PlainSql.execute(connection, "DELETE FROM __corrosion_meta WHERE name GLOB '" + ABSENT + "*'");
-        try (PreparedStatement put = connection.prepareStatement(PUT)) {
-            for (ActorId member : memory.absent()) {
-                put.setString(1, ABSENT + member);
-                put.setInt(2, 1);
-                put.executeUpdate();
-            }
+        for (ActorId member : memory.absent()) {
+            PlainSql.update(connection, PUT, ABSENT + member, 1);
         }
         PlainSql.update(connection, PUT, ALONE, memory.alone().toMillis());
         return true;

@@ -3,6 +3,7 @@ package dev.corrosion.node.time;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.Sql;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.sqlite.Statements;
@@ -10,7 +11,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ record ExpiringTable(String name, String key, String expiry) {
     record Survey(ExpiringTable table, @Nullable Row oldest, boolean invalid) {}
 
     static Optional<ExpiringTable> of(ReplicatedTable table) {
-        String key = table.key().stream().map(SqlNames::quote).collect(Collectors.joining(", "));
+        String key = Sql.names(table.key());
         return Optional.ofNullable(table.options().expiry())
                 .map(expiry -> new ExpiringTable(table.name(), key, expiry));
     }

@@ -1,6 +1,7 @@
 package dev.corrosion.store.sqlite;
 
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -67,6 +68,13 @@ public final class PreparedStatements implements AutoCloseable {
         return made;
     }
 
+    /** Returns the statement with values of a user's row, which are checked as in {@link SqlValues#bind}. */
+    public PreparedStatement bound(String sql, List<? extends @Nullable Object> values) throws SQLException {
+        PreparedStatement statement = get(sql);
+        SqlValues.bindAll(statement, 1, values);
+        return statement;
+    }
+
     /** Returns the number of changed rows. */
     public int update(String sql, @Nullable Object... parameters) throws SQLException {
         return PlainSql.bind(get(sql), parameters).executeUpdate();
@@ -77,13 +85,17 @@ public final class PreparedStatements implements AutoCloseable {
         return PlainSql.bind(get(sql), parameters).executeQuery();
     }
 
-    public <T> List<T> list(String sql, PlainSql.Mapping<T> mapping, Object... parameters) throws SQLException {
-        List<T> rows = new ArrayList<>();
+    public void forEach(String sql, PlainSql.Action action, Object... parameters) throws SQLException {
         try (ResultSet row = query(sql, parameters)) {
             while (row.next()) {
-                rows.add(mapping.map(row));
+                action.accept(row);
             }
         }
+    }
+
+    public <T> List<T> list(String sql, PlainSql.Mapping<T> mapping, Object... parameters) throws SQLException {
+        List<T> rows = new ArrayList<>();
+        forEach(sql, row -> rows.add(mapping.map(row)), parameters);
         return rows;
     }
 

@@ -7,12 +7,12 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TableColumn;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -67,9 +67,7 @@ final class Utf16Conversion {
                     Connection to = DriverManager.getConnection("jdbc:sqlite:" + converted)) {
                 new Utf16Conversion(from, to).copy();
             }
-            try (FileChannel channel = FileChannel.open(converted, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
+            Directories.flushFile(converted);
             FileMode.of(file).grant(converted);
             Files.createLink(original, file); // keeps a complete database under the old name at any time
             Directories.move(converted, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -135,16 +133,18 @@ final class Utf16Conversion {
     private void copy(String table) throws SQLException {
         String name = quote(table);
         List<String> columns = new ArrayList<>();
-        for (String column : list("SELECT name FROM pragma_table_xinfo(" + literal(table) + ") WHERE hidden = 0")) {
-            columns.add(quote(column));
+        List<TableColumn> declared = TableColumn.read(from, table);
+        for (TableColumn column : declared) {
+            if (column.kind() == TableColumn.Kind.ORDINARY) {
+                columns.add(quote(column.name()));
+            }
         }
         boolean hasRowid = list("SELECT name FROM pragma_table_list(" + literal(table)
                         + ") WHERE schema = 'main' AND wr = 0")
                 .contains(table);
         if (hasRowid) {
-            List<String> taken = list("SELECT lower(name) FROM pragma_table_xinfo(" + literal(table) + ")");
             List.of("rowid", "_rowid_", "oid").stream()
-                    .filter(one -> !taken.contains(one))
+                    .filter(one -> declared.stream().noneMatch(column -> SqlNames.same(one, column.name())))
                     .findFirst()
                     .ifPresent(rowid -> columns.add(0, rowid));
         }

@@ -8,16 +8,13 @@ import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.query.ResultRow;
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.ResultBytes;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -101,22 +98,16 @@ public final class JournalTables implements ConnectionSetup {
                         .contains(owner);
     }
 
-    private PreparedStatement prepare(String sql, @Nullable Object... values) throws SQLException {
-        PreparedStatement statement = Objects.requireNonNull(statements).get(sql);
-        for (int i = 0; i < values.length; i++) {
-            SqlValues.bind(statement, i + 1, values[i]);
-        }
-        return statement;
+    private PreparedStatements statements() {
+        return Objects.requireNonNull(statements);
     }
 
     private int update(String sql, @Nullable Object... values) throws SQLException {
-        return prepare(sql, values).executeUpdate();
+        return statements().update(sql, values);
     }
 
-    private long number(String sql, @Nullable Object... values) throws SQLException {
-        try (ResultSet row = prepare(sql, values).executeQuery()) {
-            return row.next() ? row.getLong(1) : 0;
-        }
+    private long number(String sql, Object... values) throws SQLException {
+        return Objects.requireNonNullElse(statements().number(sql, values), 0L);
     }
 
     /** Returns the number of used bytes. */
@@ -190,8 +181,8 @@ public final class JournalTables implements ConnectionSetup {
         while (part != 0 && !remove(part, MAX_REMOVED)) {
             // goes on
         }
-        try (ResultSet row = prepare("SELECT number, id, change_id, row_id FROM query WHERE identity = ?", identity)
-                .executeQuery()) {
+        try (ResultSet row =
+                statements().query("SELECT number, id, change_id, row_id FROM query WHERE identity = ?", identity)) {
             if (!row.next()) {
                 return null;
             }
@@ -208,54 +199,39 @@ public final class JournalTables implements ConnectionSetup {
 
     /** Returns the query with this id, or null. On any connection. */
     static @Nullable Statement find(Connection connection, UUID id) throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement(
-                "SELECT sql, parameters, parameter_count FROM query WHERE id = ? AND complete")) {
-            select.setBytes(1, bytes(id));
-            try (ResultSet row = select.executeQuery()) {
-                return row.next()
-                        ? Statement.of(
-                                row.getString(1),
-                                PackedValues.unpack(row.getBytes(2), row.getInt(3))
-                                        .toArray())
-                        : null;
-            }
-        }
+        String select = "SELECT sql, parameters, parameter_count FROM query WHERE id = ? AND complete";
+        PlainSql.Mapping<Statement> query = row -> Statement.of(
+                row.getString(1),
+                PackedValues.unpack(row.getBytes(2), row.getInt(3)).toArray());
+        List<Statement> found = PlainSql.list(connection, select, query, bytes(id));
+        return found.isEmpty() ? null : found.get(0);
     }
 
     private List<ResultRow> rows(long query, List<String> columns) throws SQLException {
-        List<ResultRow> rows = new ArrayList<>();
         HeapMeter meter = new HeapMeter();
-        try (ResultSet row = prepare("SELECT id, value FROM row WHERE query = ? ORDER BY id", query)
-                .executeQuery()) {
-            while (row.next()) {
-                rows.add(new ResultRow(row.getLong(1), unpack(row.getBytes(2), columns, meter)));
-            }
-        }
-        return rows;
+        PlainSql.Mapping<ResultRow> stored =
+                row -> new ResultRow(row.getLong(1), unpack(row.getBytes(2), columns, meter));
+        return statements().list("SELECT id, value FROM row WHERE query = ? ORDER BY id", stored, query);
     }
 
     private List<RowChange> changes(long query, List<String> columns) throws SQLException {
-        List<RowChange> changes = new ArrayList<>();
         HeapMeter meter = new HeapMeter();
-        try (ResultSet row = prepare(
-                        "SELECT id, type, row, value, old, actor, version, last FROM change WHERE query = ? ORDER BY id",
-                        query)
-                .executeQuery()) {
-            while (row.next()) {
-                byte[] old = row.getBytes(5);
-                byte[] actor = row.getBytes(6);
-                changes.add(new RowChange(
-                        SubscriptionEvent.Type.valueOf(row.getString(2)),
-                        row.getLong(3),
-                        unpack(row.getBytes(4), columns, meter),
-                        old == null ? null : unpack(old, columns, meter),
-                        row.getLong(1),
-                        actor == null ? null : ActorId.of(actor),
-                        row.getLong(7),
-                        row.getBoolean(8)));
-            }
-        }
-        return changes;
+        String select =
+                "SELECT id, type, row, value, old, actor, version, last FROM change WHERE query = ? ORDER BY id";
+        PlainSql.Mapping<RowChange> change = row -> {
+            byte[] old = row.getBytes(5);
+            byte[] actor = row.getBytes(6);
+            return new RowChange(
+                    SubscriptionEvent.Type.valueOf(row.getString(2)),
+                    row.getLong(3),
+                    unpack(row.getBytes(4), columns, meter),
+                    old == null ? null : unpack(old, columns, meter),
+                    row.getLong(1),
+                    actor == null ? null : ActorId.of(actor),
+                    row.getLong(7),
+                    row.getBoolean(8));
+        };
+        return statements().list(select, change, query);
     }
 
     /** Deletes up to this many rows of a query; returns whether the query is deleted completely. */
@@ -278,8 +254,8 @@ public final class JournalTables implements ConnectionSetup {
 
     /** Returns a query other than those given that has no rows or was not used since then; 0 if there is none. */
     long unused(Set<Long> but, long since) throws SQLException {
-        try (ResultSet row = prepare("SELECT number FROM query WHERE used < ? OR NOT complete ORDER BY used", since)
-                .executeQuery()) {
+        try (ResultSet row =
+                statements().query("SELECT number FROM query WHERE used < ? OR NOT complete ORDER BY used", since)) {
             while (row.next()) {
                 if (!but.contains(row.getLong(1))) {
                     return row.getLong(1);

@@ -7,6 +7,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -100,7 +101,7 @@ public final class SqlValues {
     }
 
     /** Binds values to consecutive parameters, and returns the index of the next one. */
-    public static int bindAll(PreparedStatement statement, int from, List<? extends @Nullable Object> values)
+    public static int bindAll(PreparedStatement statement, int from, Collection<? extends @Nullable Object> values)
             throws SQLException {
         int index = from;
         for (Object value : values) {
