@@ -14,19 +14,4 @@ public interface Payload {
 
     /** Returns the message as this peer understands it; null if it does not understand the message at all. */
     byte @Nullable [] encodedFor(Software peer);
-
-    /** Returns a message that every version understands. */
-    static Payload of(byte[] message) {
-        return new Payload() {
-            @Override
-            public byte[] complete() {
-                return message;
-            }
-
-            @Override
-            public byte[] encodedFor(Software peer) {
-                return message;
-            }
-        };
-    }
 }

@@ -4,7 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
-import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Payloads;
 import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.membership.MemberRecord;
@@ -55,15 +55,15 @@ final class HostileMember implements TransportListener, AutoCloseable {
     }
 
     void sendDatagram(Corrosion to, Message message) {
-        transport.sendDatagram(to.status().address(), Payload.of(Wire.encode(message)));
+        transport.sendDatagram(to.status().address(), Payloads.raw(Wire.encode(message)));
     }
 
     void sendFrame(Corrosion to, byte[] frame) {
-        transport.sendFrame(to.status().address(), Payload.of(frame));
+        transport.sendFrame(to.status().address(), Payloads.raw(frame));
     }
 
     void ask(Corrosion whom, byte[] question) {
-        transport.exchange(whom.status().address(), Payload.of(question), new CountingHandler(true));
+        transport.exchange(whom.status().address(), Payloads.raw(question), new CountingHandler(true));
     }
 
     /** Sends a request several times. Requests beyond the limit of its own transport count as failed. */
@@ -71,7 +71,7 @@ final class HostileMember implements TransportListener, AutoCloseable {
         byte[] frame = Wire.encode(question);
         InetSocketAddress address = whom.status().address();
         for (int i = 0; i < times; i++) {
-            transport.exchange(address, Payload.of(frame), new CountingHandler(reads));
+            transport.exchange(address, Payloads.raw(frame), new CountingHandler(reads));
         }
     }
 

@@ -7,7 +7,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
-import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Payloads;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.runtime.ClusterBinding;
@@ -74,7 +74,7 @@ class UnknownVersionsFetchTest {
                 .openTransport(options, ClusterBinding.of(options, List::of), new ActorId(UUID.randomUUID()))) {
             asker.start(new IgnoringListener());
             byte[] question = Wire.encode(new SyncFetch(List.of(wanted), Horizon.NONE.fingerprint()));
-            asker.exchange(node.status().address(), Payload.of(question), new ExchangeHandler() {
+            asker.exchange(node.status().address(), Payloads.raw(question), new ExchangeHandler() {
                 @Override
                 public CompletionStage<?> onFrame(byte[] frame) {
                     answers.add(Wire.decode(frame));

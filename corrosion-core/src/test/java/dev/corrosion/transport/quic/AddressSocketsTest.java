@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.IpNetwork;
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
-import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Payloads;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.identity.ClusterAuthority;
 import dev.corrosion.transport.network.AdvertisedHost;
@@ -92,7 +92,7 @@ class AddressSocketsTest {
             assertThat(all.address()).isEqualTo(moved);
             assertThat(all.listener().moves).containsExactly(moved);
 
-            all.transport().sendFrame(a.address(), Payload.of(numbered(1, 8)));
+            all.transport().sendFrame(a.address(), Payloads.raw(numbered(1, 8)));
             await().until(() -> !a.listener().frames.isEmpty());
             assertThat(a.listener().frames.get(0).from().address()).isEqualTo(moved);
 
@@ -205,6 +205,7 @@ class AddressSocketsTest {
 
     private static void send(TestNode from, TestNode to, String address, int number) {
         from.transport()
-                .sendFrame(new InetSocketAddress(ip(address), to.address().getPort()), Payload.of(numbered(number, 8)));
+                .sendFrame(
+                        new InetSocketAddress(ip(address), to.address().getPort()), Payloads.raw(numbered(number, 8)));
     }
 }

@@ -5,7 +5,7 @@ import static dev.corrosion.transport.quic.QuicTransportTest.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Payloads;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.ExchangeResponder;
 import java.nio.ByteBuffer;
@@ -37,7 +37,7 @@ class ExchangeTest {
                 sendAll(responder, 0, count, 10_000);
             };
             ResponseCollector requester = new ResponseCollector(() -> NOW);
-            a.transport().exchange(b.address(), Payload.of(bytes("count")), requester);
+            a.transport().exchange(b.address(), Payloads.raw(bytes("count")), requester);
             await().until(() -> requester.ends.get() == 1);
             assertThat(requester.numbers())
                     .isEqualTo(IntStream.range(0, count).boxed().toList());
@@ -57,7 +57,7 @@ class ExchangeTest {
             int rounds = 3_000;
             for (int i = 0; i < rounds; i++) {
                 ResponseCollector requester = new ResponseCollector(() -> NOW);
-                a.transport().exchange(b.address(), Payload.of(numbered(i, 100)), requester);
+                a.transport().exchange(b.address(), Payloads.raw(numbered(i, 100)), requester);
                 awaitWithFastPolling(() -> requester.ends.get() + requester.failures.size() == 1);
                 assertThat(requester.failures).isEmpty();
             }
@@ -73,7 +73,7 @@ class ExchangeTest {
             b.listener().answer = (request, responder) -> sendCounting(responder, sent, 400, 100_000);
             CompletableFuture<Void> gate = new CompletableFuture<>();
             ResponseCollector requester = new ResponseCollector(() -> gate);
-            a.transport().exchange(b.address(), Payload.of(bytes("all")), requester);
+            a.transport().exchange(b.address(), Payloads.raw(bytes("all")), requester);
             await().until(() -> requester.frames.size() == 1);
             await().during(Duration.ofMillis(500)).until(() -> requester.frames.size() == 1 && sent.get() < 200);
 
@@ -92,7 +92,7 @@ class ExchangeTest {
                 responder.fail();
             };
             ResponseCollector requester = new ResponseCollector(() -> NOW);
-            a.transport().exchange(b.address(), Payload.of(bytes("?")), requester);
+            a.transport().exchange(b.address(), Payloads.raw(bytes("?")), requester);
             await().until(() -> requester.failures.size() == 1);
             assertThat(requester.numbers()).containsExactly(0);
             assertThat(requester.ends).hasValue(0);
@@ -111,7 +111,7 @@ class ExchangeTest {
                 responder.end();
             };
             ResponseCollector requester = new ResponseCollector(() -> NOW);
-            a.transport().exchange(b.address(), Payload.of(bytes("?")), requester);
+            a.transport().exchange(b.address(), Payloads.raw(bytes("?")), requester);
             await().until(() -> requester.failures.size() == 1);
             assertThat(requester.ends).hasValue(0);
             assertThat(requester.numbers())
@@ -128,7 +128,7 @@ class ExchangeTest {
                 throw new IllegalStateException("no answer");
             };
             ResponseCollector requester = new ResponseCollector(() -> NOW);
-            a.transport().exchange(b.address(), Payload.of(bytes("?")), requester);
+            a.transport().exchange(b.address(), Payloads.raw(bytes("?")), requester);
             await().until(() -> requester.failures.size() == 1);
         }
     }
@@ -141,7 +141,7 @@ class ExchangeTest {
             b.listener().answer = (request, responder) -> sendUntilFailure(responder, failed);
             ResponseCollector requester =
                     new ResponseCollector(() -> CompletableFuture.failedFuture(new IllegalStateException("enough")));
-            a.transport().exchange(b.address(), Payload.of(bytes("?")), requester);
+            a.transport().exchange(b.address(), Payloads.raw(bytes("?")), requester);
             await().until(() -> requester.failures.size() == 1 && failed.isDone());
             assertThat(requester.failures.get(0)).hasMessage("enough");
             assertThat(requester.frames).hasSize(1);
@@ -156,7 +156,7 @@ class ExchangeTest {
                 var unused = responder.send(numbered(0, 100));
             };
             ResponseCollector requester = new ResponseCollector(() -> NOW);
-            a.transport().exchange(b.address(), Payload.of(bytes("?")), requester);
+            a.transport().exchange(b.address(), Payloads.raw(bytes("?")), requester);
             await().until(() -> requester.frames.size() == 1);
             b.close();
             await().until(() -> requester.failures.size() == 1);
@@ -172,7 +172,7 @@ class ExchangeTest {
                 TestNode b = TestNode.open()) {
             b.listener().answer = (request, responder) -> {};
             ResponseCollector requester = new ResponseCollector(() -> NOW);
-            a.transport().exchange(b.address(), Payload.of(bytes("?")), requester);
+            a.transport().exchange(b.address(), Payloads.raw(bytes("?")), requester);
             await().until(() -> requester.failures.size() == 1);
             assertThat(requester.failures.get(0)).hasMessageContaining("no progress");
         }
@@ -188,7 +188,7 @@ class ExchangeTest {
             List<ResponseCollector> requesters = IntStream.range(0, 6)
                     .mapToObj(i -> new ResponseCollector(() -> NOW))
                     .toList();
-            requesters.forEach(requester -> a.transport().exchange(b.address(), Payload.of(bytes("?")), requester));
+            requesters.forEach(requester -> a.transport().exchange(b.address(), Payloads.raw(bytes("?")), requester));
             await().until(() -> open.size() == 4
                     && requesters.stream()
                                     .filter(requester -> requester.failures.size() == 1)
@@ -213,8 +213,8 @@ class ExchangeTest {
             for (int i = 0; i < rounds; i++) {
                 ResponseCollector requester = new ResponseCollector(
                         () -> CompletableFuture.failedFuture(new IllegalStateException("enough")));
-                a.transport().exchange(b.address(), Payload.of(numbered(i, 100)), requester);
-                a.transport().sendFrame(b.address(), Payload.of(numbered(i, 100)));
+                a.transport().exchange(b.address(), Payloads.raw(numbered(i, 100)), requester);
+                a.transport().sendFrame(b.address(), Payloads.raw(numbered(i, 100)));
                 awaitWithFastPolling(() -> requester.failures.size() == 1);
             }
             await().until(() -> a.stats().connectionsOpened() == 2 && a.stats().connections() == 1);

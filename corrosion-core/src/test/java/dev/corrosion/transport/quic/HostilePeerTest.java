@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Payloads;
 import dev.corrosion.feature.Software;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.ExchangeResponder;
@@ -118,7 +118,7 @@ class HostilePeerTest {
             }
             requireAnswered();
             try (TestNode newcomer = TestNode.open(CLUSTER, options -> options)) {
-                newcomer.transport().sendFrame(node.address(), Payload.of(numbered(1, 8)));
+                newcomer.transport().sendFrame(node.address(), Payloads.raw(numbered(1, 8)));
                 await().until(() -> node.listener().frames.size() == 1);
             }
             await().until(() -> node.stats().handshakesFailed() >= before + LinkTable.BUSY_HANDSHAKES);
@@ -253,7 +253,7 @@ class HostilePeerTest {
     /** Checks that another peer gets an answer in time. */
     private void requireAnswered() {
         CompletionHandler handler = new CompletionHandler();
-        other.transport().exchange(node.address(), Payload.of(REQUEST), handler);
+        other.transport().exchange(node.address(), Payloads.raw(REQUEST), handler);
         assertThat(handler.ended).succeedsWithin(Duration.ofMinutes(2));
     }
 

@@ -4,7 +4,7 @@ import static dev.corrosion.transport.quic.QuicTransportTest.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Payloads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,14 +24,14 @@ class LostPeerTest {
         try (TestNode b = TestNode.open();
                 Relay relay = new Relay(b.address());
                 TestNode a = TestNode.open(LostPeerTest::shortTimeout)) {
-            a.transport().sendFrame(relay.address(), Payload.of(numbered(0, 8)));
+            a.transport().sendFrame(relay.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             relay.interrupted = true;
-            a.transport().sendFrame(relay.address(), Payload.of(numbered(1, 8)));
+            a.transport().sendFrame(relay.address(), Payloads.raw(numbered(1, 8)));
             await().until(() -> a.stats().connections() == 0);
             relay.interrupted = false;
             await().until(() -> {
-                a.transport().sendFrame(relay.address(), Payload.of(numbered(2, 8)));
+                a.transport().sendFrame(relay.address(), Payloads.raw(numbered(2, 8)));
                 return b.listener().frames.size() > 1;
             });
         }
@@ -44,7 +44,7 @@ class LostPeerTest {
                 Relay relay = new Relay(b.address());
                 TestNode a = TestNode.open()) {
             relay.interruptsAfterHandshake = true;
-            a.transport().sendFrame(relay.address(), Payload.of(numbered(0, 8)));
+            a.transport().sendFrame(relay.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> relay.interrupted);
 
             // The thread stalls, as in a garbage collection, until a retransmission is overdue: 1 s at first.
@@ -65,7 +65,7 @@ class LostPeerTest {
     void keepsIdleLinkOpen() {
         try (TestNode a = TestNode.open(LostPeerTest::shortTimeout);
                 TestNode b = TestNode.open(LostPeerTest::shortTimeout)) {
-            a.transport().sendFrame(b.address(), Payload.of(numbered(0, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             await().during(Duration.ofSeconds(3))
                     .until(() -> a.stats().connections() == 1 && b.stats().connections() == 1);
@@ -77,10 +77,10 @@ class LostPeerTest {
         try (TestNode b = TestNode.open();
                 Relay relay = new Relay(b.address());
                 TestNode a = TestNode.open()) { // closed first, while its peer can still answer
-            a.transport().sendFrame(relay.address(), Payload.of(numbered(0, 8)));
+            a.transport().sendFrame(relay.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> b.listener().frames.size() == 1);
-            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
-            a.transport().sendFrame(relay.address(), Payload.of(numbered(2, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(1, 8)));
+            a.transport().sendFrame(relay.address(), Payloads.raw(numbered(2, 8)));
             await().until(() -> b.listener().frames.size() == 3);
             assertThat(QuicTransportTest.numbers(b)).containsExactly(0, 1, 2);
             assertThat(a.stats().connectionsOpened()).isEqualTo(1);
@@ -96,7 +96,7 @@ class LostPeerTest {
             for (int i = 0; i < count; i++) {
                 nodes.add(TestNode.open());
             }
-            nodes.forEach(node -> node.transport().sendFrame(hub.address(), Payload.of(numbered(0, 8))));
+            nodes.forEach(node -> node.transport().sendFrame(hub.address(), Payloads.raw(numbered(0, 8))));
             await().until(() -> hub.listener().frames.size() == count);
         } finally {
             nodes.forEach(TestNode::close);

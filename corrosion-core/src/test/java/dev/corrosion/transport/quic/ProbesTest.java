@@ -4,7 +4,7 @@ import static dev.corrosion.transport.network.DescribedNetwork.ip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Payloads;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.identity.ClusterAuthority;
 import java.io.IOException;
@@ -50,7 +50,7 @@ class ProbesTest {
     void doesNotTakeItsOwnAnswerForThatOfAnotherNode() throws InterruptedException {
         try (TestNode a = TestNode.open();
                 Relay back = new Relay(a.address())) {
-            a.transport().sendFrame(back.address(), Payload.of(new byte[1]));
+            a.transport().sendFrame(back.address(), Payloads.raw(new byte[1]));
             await().until(() -> !a.listener().shed.isEmpty());
             await().until(() -> a.transport().probe(back.address()).join() == Contact.SELF);
         }
@@ -60,7 +60,7 @@ class ProbesTest {
     void reportsOpenedLinks() {
         try (TestNode a = TestNode.open();
                 TestNode b = TestNode.open()) {
-            a.transport().sendDatagram(b.address(), Payload.of(new byte[1]));
+            a.transport().sendDatagram(b.address(), Payloads.raw(new byte[1]));
             await().until(() -> !b.listener().datagrams.isEmpty());
             assertThat(a.listener().links).containsExactly(b.address());
             assertThat(b.listener().links).hasSize(1).doesNotContain(a.address());

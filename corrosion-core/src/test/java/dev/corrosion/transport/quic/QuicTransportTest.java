@@ -3,7 +3,7 @@ package dev.corrosion.transport.quic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Payloads;
 import dev.corrosion.feature.Software;
 import dev.corrosion.transport.Credentials;
 import dev.corrosion.transport.Peer;
@@ -26,14 +26,14 @@ class QuicTransportTest {
     void exchangesDatagramsWithSender() {
         try (TestNode a = TestNode.open();
                 TestNode b = TestNode.open()) {
-            a.transport().sendDatagram(b.address(), Payload.of(bytes("ping")));
+            a.transport().sendDatagram(b.address(), Payloads.raw(bytes("ping")));
             await().until(() -> !b.listener().datagrams.isEmpty());
             Delivered ping = b.listener().datagrams.get(0);
             assertThat(ping.from())
                     .isEqualTo(new Peer(a.actorId(), a.address(), Credentials.of(a.actorId()), Software.current()));
             assertThat(ping.payload()).isEqualTo(bytes("ping"));
 
-            b.transport().sendDatagram(ping.from().address(), Payload.of(bytes("pong")));
+            b.transport().sendDatagram(ping.from().address(), Payloads.raw(bytes("pong")));
             await().until(() -> !a.listener().datagrams.isEmpty());
             assertThat(a.listener().datagrams.get(0).from())
                     .isEqualTo(new Peer(b.actorId(), b.address(), Credentials.of(b.actorId()), Software.current()));
@@ -45,7 +45,7 @@ class QuicTransportTest {
         try (TestNode a = TestNode.open()) {
             try (TestNode b = TestNode.open()) {
                 assertThat(a.transport().roundTrip(b.address())).isEmpty();
-                a.transport().sendDatagram(b.address(), Payload.of(bytes("ping")));
+                a.transport().sendDatagram(b.address(), Payloads.raw(bytes("ping")));
                 await().until(() -> a.transport().roundTrip(b.address()).isPresent()
                         && b.transport().roundTrip(a.address()).isPresent());
                 assertThat(a.transport().roundTrip(b.address()).orElseThrow()).isPositive();
@@ -63,11 +63,11 @@ class QuicTransportTest {
         var roomy = new QuicOptions.Limits(16 << 20, 16 << 20, 8, TestNode.PATIENCE);
         try (TestNode a = TestNode.open(options -> options.withLimits(roomy));
                 TestNode b = TestNode.open(options -> options.withLimits(roomy))) {
-            a.transport().sendFrame(b.address(), Payload.of(numbered(-1, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(-1, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             for (int i = 0; i < count; i++) {
-                a.transport().sendFrame(b.address(), Payload.of(numbered(i, size)));
-                b.transport().sendFrame(a.address(), Payload.of(numbered(i, size)));
+                a.transport().sendFrame(b.address(), Payloads.raw(numbered(i, size)));
+                b.transport().sendFrame(a.address(), Payloads.raw(numbered(i, size)));
             }
             await().until(() ->
                     a.listener().frames.size() == count && b.listener().frames.size() == count + 1);
@@ -84,7 +84,7 @@ class QuicTransportTest {
         try (TestNode a = TestNode.open();
                 TestNode b = TestNode.open()) {
             byte[] frame = numbered(7, dev.corrosion.transport.Transport.MAX_FRAME_BYTES);
-            a.transport().sendFrame(b.address(), Payload.of(frame));
+            a.transport().sendFrame(b.address(), Payloads.raw(frame));
             await().until(() -> b.listener().frames.size() == 1);
             assertThat(b.listener().frames.get(0).payload()).isEqualTo(frame);
         }
@@ -96,12 +96,12 @@ class QuicTransportTest {
                 TestNode b = TestNode.open()) {
             CompletableFuture<Void> gate = new CompletableFuture<>();
             b.listener().onFrame = frame -> gate;
-            a.transport().sendFrame(b.address(), Payload.of(numbered(0, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             for (int i = 1; i < 50; i++) {
-                a.transport().sendFrame(b.address(), Payload.of(numbered(i, 100_000)));
+                a.transport().sendFrame(b.address(), Payloads.raw(numbered(i, 100_000)));
             }
-            a.transport().sendDatagram(b.address(), Payload.of(bytes("later")));
+            a.transport().sendDatagram(b.address(), Payloads.raw(bytes("later")));
             await().until(() ->
                     b.listener().frames.size() == 1 && b.listener().datagrams.size() == 1);
             await().during(Duration.ofMillis(300))
@@ -119,10 +119,10 @@ class QuicTransportTest {
         try (TestNode a = TestNode.open(options -> options.withLimits(tight));
                 TestNode b = TestNode.open()) {
             b.listener().onFrame = frame -> new CompletableFuture<>();
-            a.transport().sendFrame(b.address(), Payload.of(numbered(0, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             for (int i = 0; i < 100; i++) {
-                a.transport().sendFrame(b.address(), Payload.of(numbered(i, 1 << 20)));
+                a.transport().sendFrame(b.address(), Payloads.raw(numbered(i, 1 << 20)));
             }
             await().until(() -> a.listener().shed.contains(b.address()));
             // The windows and the queue hold less than half. The first notice comes before the rest is counted.
@@ -136,15 +136,15 @@ class QuicTransportTest {
         for (int round = 0; round < 5; round++) {
             try (TestNode a = TestNode.open();
                     TestNode b = TestNode.open()) {
-                a.transport().sendFrame(b.address(), Payload.of(numbered(0, 8)));
-                b.transport().sendFrame(a.address(), Payload.of(numbered(0, 8)));
+                a.transport().sendFrame(b.address(), Payloads.raw(numbered(0, 8)));
+                b.transport().sendFrame(a.address(), Payloads.raw(numbered(0, 8)));
                 await().until(() -> a.listener().frames.size() == 1
                         && b.listener().frames.size() == 1
                         && a.stats().connections() > 0
                         && a.stats().connections() == b.stats().connections());
                 for (int i = 1; i < 20; i++) {
-                    a.transport().sendFrame(b.address(), Payload.of(numbered(i, 8)));
-                    b.transport().sendFrame(a.address(), Payload.of(numbered(i, 8)));
+                    a.transport().sendFrame(b.address(), Payloads.raw(numbered(i, 8)));
+                    b.transport().sendFrame(a.address(), Payloads.raw(numbered(i, 8)));
                 }
                 await().until(() ->
                         a.listener().frames.size() == 20 && b.listener().frames.size() == 20);
@@ -157,10 +157,10 @@ class QuicTransportTest {
     void reopensIdleLinkOnUse() {
         try (TestNode a = TestNode.open(options -> options.withTimeouts(IDLE, CONNECT));
                 TestNode b = TestNode.open(options -> options.withTimeouts(IDLE, CONNECT))) {
-            a.transport().sendFrame(b.address(), Payload.of(numbered(0, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             await().until(() -> a.stats().connections() == 0 && b.stats().connections() == 0);
-            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(1, 8)));
             await().until(() -> b.listener().frames.size() == 2);
             assertThat(a.stats().connectionsOpened()).isEqualTo(2);
             assertThat(a.stats().shed()).isZero();
@@ -172,9 +172,9 @@ class QuicTransportTest {
         TestNode gone = TestNode.open();
         gone.close();
         try (TestNode a = TestNode.open(options -> options.withTimeouts(IDLE, Duration.ofMillis(300)))) {
-            a.transport().sendFrame(gone.address(), Payload.of(numbered(0, 8)));
+            a.transport().sendFrame(gone.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> a.listener().shed.size() == 1);
-            a.transport().sendFrame(gone.address(), Payload.of(numbered(1, 8)));
+            a.transport().sendFrame(gone.address(), Payloads.raw(numbered(1, 8)));
             await().until(() -> a.listener().shed.size() == 2);
             assertThat(a.listener().shed).containsOnly(gone.address());
             // The second frame causes an attempt only if the pause after the first one is over.
@@ -187,12 +187,12 @@ class QuicTransportTest {
     void reachesRestartedPeerImmediately() {
         try (TestNode a = TestNode.open()) {
             TestNode first = TestNode.open();
-            a.transport().sendFrame(first.address(), Payload.of(numbered(0, 8)));
+            a.transport().sendFrame(first.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> first.listener().frames.size() == 1);
             first.close();
             await().until(() -> a.stats().connections() == 0);
             try (TestNode second = TestNode.open(options -> options.withBind(first.address()))) {
-                a.transport().sendFrame(second.address(), Payload.of(numbered(1, 8)));
+                a.transport().sendFrame(second.address(), Payloads.raw(numbered(1, 8)));
                 await().until(() -> second.listener().frames.size() == 1);
             }
         }
@@ -202,14 +202,14 @@ class QuicTransportTest {
     void deliversQueuedFramesOnClose() {
         try (TestNode b = TestNode.open()) {
             TestNode a = TestNode.open();
-            a.transport().sendFrame(b.address(), Payload.of(numbered(0, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             for (int i = 1; i < 100; i++) {
-                a.transport().sendFrame(b.address(), Payload.of(numbered(i, 50_000)));
+                a.transport().sendFrame(b.address(), Payloads.raw(numbered(i, 50_000)));
             }
             a.close();
             assertThat(numbers(b)).isEqualTo(IntStream.range(0, 100).boxed().toList());
-            a.transport().sendFrame(b.address(), Payload.of(numbered(100, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(100, 8)));
         }
     }
 
@@ -221,7 +221,7 @@ class QuicTransportTest {
             b.close();
             return CompletableFuture.completedFuture(null);
         };
-        a.transport().sendFrame(b.address(), Payload.of(numbered(0, 8)));
+        a.transport().sendFrame(b.address(), Payloads.raw(numbered(0, 8)));
         await().until(() -> b.listener().frames.size() == 1);
         await().until(() -> a.stats().connections() == 0);
         a.close();
@@ -233,7 +233,7 @@ class QuicTransportTest {
     @Test
     void dropsFramesToItself() {
         try (TestNode a = TestNode.open()) {
-            a.transport().sendFrame(a.address(), Payload.of(numbered(0, 8)));
+            a.transport().sendFrame(a.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> a.listener().shed.size() == 1);
             assertThat(a.listener().frames).isEmpty();
             assertThat(a.stats().connectionsOpened()).isZero();

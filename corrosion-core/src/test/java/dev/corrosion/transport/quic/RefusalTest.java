@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.InsecureClusterException;
-import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Payloads;
 import dev.corrosion.feature.Software;
 import dev.corrosion.transport.Transport;
 import dev.corrosion.transport.identity.ClusterAuthority;
@@ -42,7 +42,7 @@ class RefusalTest {
         try (TestNode a = TestNode.open(ONE, UnaryOperator.identity());
                 TestNode b = TestNode.open(
                         ClusterAuthority.fromSecret("a secret that is only used in tests"), UnaryOperator.identity())) {
-            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(1, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             assertThat(a.listener().refusals).isEmpty();
         }
@@ -52,7 +52,7 @@ class RefusalTest {
     void refusesNodeWithOtherSecretAndReportsOnBothSides() {
         try (TestNode a = TestNode.open(ONE, UnaryOperator.identity());
                 TestNode b = TestNode.open(TWO, UnaryOperator.identity())) {
-            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(1, 8)));
             await().until(() ->
                     !a.listener().refusals.isEmpty() && !b.listener().refusals.isEmpty());
             assertThat(a.listener().refusals.get(0))
@@ -73,7 +73,7 @@ class RefusalTest {
         try (TestNode a = TestNode.open(ONE, UnaryOperator.identity());
                 TestNode b = TestNode.open(TWO, UnaryOperator.identity())) {
             await().until(() -> {
-                b.transport().sendFrame(a.address(), Payload.of(numbered(1, 8)));
+                b.transport().sendFrame(a.address(), Payloads.raw(numbered(1, 8)));
                 return b.listener().shed.size() >= 5;
             });
             assertThat(b.listener().refusals).hasSize(1);
@@ -84,7 +84,7 @@ class RefusalTest {
     void reportsMissingSecretOfDevelopmentNode() {
         try (TestNode a = TestNode.open();
                 TestNode b = TestNode.open(ONE, UnaryOperator.identity())) {
-            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(1, 8)));
             await().until(() ->
                     !a.listener().refusals.isEmpty() && !b.listener().refusals.isEmpty());
             assertThat(a.listener().refusals.get(0)).contains("this node has no corrosion.security.secret");
@@ -136,7 +136,7 @@ class RefusalTest {
                         UnaryOperator.identity(),
                         hello -> new HelloFrame(other, hello.instance(), hello.address(), "", Software.UNANNOUNCED));
                 TestNode b = TestNode.open()) {
-            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(1, 8)));
             await().until(() ->
                     !a.listener().refusals.isEmpty() && !b.listener().refusals.isEmpty());
             String reason = "the greeting names actor " + other + ", but the certificate " + self;
@@ -154,7 +154,7 @@ class RefusalTest {
     void refusesNodeOfOtherCluster() {
         try (TestNode a = TestNode.open(ONE, options -> options.withCluster("blue"));
                 TestNode b = TestNode.open(ONE, options -> options.withCluster("green"))) {
-            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(1, 8)));
             await().until(() ->
                     !a.listener().refusals.isEmpty() && !b.listener().refusals.isEmpty());
             assertThat(a.listener().refusals.get(0)).contains("blue", "green", "corrosion.cluster.id");
@@ -170,7 +170,7 @@ class RefusalTest {
                         TestNode.open(same, TestNode.DEVELOPMENT, UnaryOperator.identity(), UnaryOperator.identity());
                 TestNode b =
                         TestNode.open(same, TestNode.DEVELOPMENT, UnaryOperator.identity(), UnaryOperator.identity())) {
-            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(1, 8)));
             await().until(() -> !b.listener().frames.isEmpty());
             assertThat(a.listener().refusals).isEmpty();
             assertThat(b.listener().refusals).isEmpty();
@@ -226,7 +226,7 @@ class RefusalTest {
 
         try (TestNode a = TestNode.open()) {
             InetSocketAddress elsewhere = new InetSocketAddress(address(192, 0, 2, 1), 8787);
-            a.transport().sendFrame(elsewhere, Payload.of(numbered(1, 8)));
+            a.transport().sendFrame(elsewhere, Payloads.raw(numbered(1, 8)));
             await().until(() -> a.listener().shed.contains(elsewhere));
             assertThat(a.listener().refusals.get(0)).contains("set corrosion.security.secret on all nodes");
             assertThat(a.stats().handshakesFailed()).isZero();

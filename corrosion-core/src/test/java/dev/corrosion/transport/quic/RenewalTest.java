@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.feature.Payload;
+import dev.corrosion.feature.Payloads;
 import dev.corrosion.feature.Software;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.ExchangeResponder;
@@ -58,8 +59,8 @@ class RenewalTest {
                 TestNode b = TestNode.open()) {
             NodeIdentity next = newIdentity(a);
             for (int i = 0; i < FRAMES; i++) {
-                a.transport().sendFrame(b.address(), Payload.of(numbered(i, 100)));
-                b.transport().sendFrame(a.address(), Payload.of(numbered(i, 100)));
+                a.transport().sendFrame(b.address(), Payloads.raw(numbered(i, 100)));
+                b.transport().sendFrame(a.address(), Payloads.raw(numbered(i, 100)));
                 if (i == FRAMES / 3) {
                     await().until(() -> !b.listener().frames.isEmpty());
                     a.transport().renew(next);
@@ -77,7 +78,7 @@ class RenewalTest {
             await().until(() -> {
                 boolean replaced = seenFingerprint(b, a).equals(CertificateFacts.fingerprint(next.certificate()));
                 for (int i = 0; i < 100; i++) {
-                    Payload frame = Payload.of(numbered(total.getAndIncrement(), 100));
+                    Payload frame = Payloads.raw(numbered(total.getAndIncrement(), 100));
                     a.transport().sendFrame(b.address(), frame);
                     b.transport().sendFrame(a.address(), frame);
                 }
@@ -102,13 +103,13 @@ class RenewalTest {
                 Relay relay = new Relay(b.address());
                 TestNode a = TestNode.open()) {
             relay.delayAnswers();
-            a.transport().sendFrame(relay.address(), Payload.of(numbered(0, 8)));
+            a.transport().sendFrame(relay.address(), Payloads.raw(numbered(0, 8)));
             await().until(relay::hasDelayedAnswer);
             b.transport().renew(newIdentity(b));
             if (bothRenew) {
                 a.transport().renew(newIdentity(a));
             }
-            b.transport().sendFrame(a.address(), Payload.of(numbered(1, 8)));
+            b.transport().sendFrame(a.address(), Payloads.raw(numbered(1, 8)));
             await().until(() -> a.listener().frames.size() == 1);
             awaitRenewalStep(a);
             awaitRenewalStep(b);
@@ -136,10 +137,10 @@ class RenewalTest {
                 TestNode b = TestNode.open();
                 TestNode previous =
                         TestNode.open(b.actorId(), TestNode.DEVELOPMENT, options -> options, hello -> hello)) {
-            b.transport().sendFrame(a.address(), Payload.of(numbered(0, 8)));
+            b.transport().sendFrame(a.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> a.listener().frames.size() == 1);
             a.transport().revoke(Revocations.parse(List.of(ownFingerprint(previous))));
-            previous.transport().sendFrame(a.address(), Payload.of(numbered(1, 8)));
+            previous.transport().sendFrame(a.address(), Payloads.raw(numbered(1, 8)));
             await().until(() -> !a.listener().refusals.isEmpty());
             assertThat(seenFingerprint(a, b)).isEqualTo(ownFingerprint(b));
         }
@@ -164,7 +165,7 @@ class RenewalTest {
                 answering.complete(responder);
             };
             Answers answers = new Answers();
-            a.transport().exchange(b.address(), Payload.of(numbered(0, 8)), answers);
+            a.transport().exchange(b.address(), Payloads.raw(numbered(0, 8)), answers);
             await().until(() -> answers.frames.size() == 1);
             NodeIdentity next = newIdentity(b);
             b.transport().renew(next);
@@ -200,25 +201,25 @@ class RenewalTest {
                                 closedPort,
                                 hello.cluster(),
                                 Software.UNANNOUNCED))) {
-            b.transport().sendFrame(a.address(), Payload.of(numbered(0, 8)));
+            b.transport().sendFrame(a.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> a.listener().frames.size() == 1);
             String before = seenFingerprint(b, a);
             NodeIdentity next = newIdentity(a);
             a.transport().renew(next);
 
             // Both directions still use the old link.
-            a.transport().sendFrame(closedPort, Payload.of(numbered(1, 8)));
-            b.transport().sendFrame(a.address(), Payload.of(numbered(2, 8)));
+            a.transport().sendFrame(closedPort, Payloads.raw(numbered(1, 8)));
+            b.transport().sendFrame(a.address(), Payloads.raw(numbered(2, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             await().until(() -> a.listener().frames.size() == 2);
             assertThat(seenFingerprint(b, a)).isEqualTo(before);
 
             await().until(() -> a.stats().connections() == 0);
             assertThat(a.stats().handshakesFailed()).isEqualTo(LinkRenewer.MAX_ATTEMPTS);
-            b.transport().sendFrame(a.address(), Payload.of(numbered(3, 8)));
+            b.transport().sendFrame(a.address(), Payloads.raw(numbered(3, 8)));
             await().until(() -> a.listener().frames.size() == 3);
             assertThat(seenFingerprint(b, a)).isEqualTo(CertificateFacts.fingerprint(next.certificate()));
-            a.transport().sendFrame(closedPort, Payload.of(numbered(4, 8)));
+            a.transport().sendFrame(closedPort, Payloads.raw(numbered(4, 8)));
             await().until(() -> b.listener().frames.size() == 2);
         }
     }
@@ -227,13 +228,13 @@ class RenewalTest {
     void closesLinkOfRevokedPeerWithReason() {
         try (TestNode a = TestNode.open();
                 TestNode b = TestNode.open()) {
-            a.transport().sendFrame(b.address(), Payload.of(numbered(1, 8)));
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(1, 8)));
             await().until(() -> b.listener().frames.size() == 1);
             a.transport().revoke(Revocations.parse(List.of(b.actorId().toString())));
             await().until(() -> a.stats().connections() == 0 && b.stats().connections() == 0);
             assertThat(b.listener().refusals)
                     .anyMatch(reason -> reason.contains("actor " + b.actorId() + " has been revoked"));
-            b.transport().sendFrame(a.address(), Payload.of(numbered(2, 8)));
+            b.transport().sendFrame(a.address(), Payloads.raw(numbered(2, 8)));
             await().until(() -> !b.listener().shed.isEmpty());
             assertThat(a.listener().frames).isEmpty();
         }

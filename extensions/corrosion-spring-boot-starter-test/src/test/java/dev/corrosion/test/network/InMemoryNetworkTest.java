@@ -78,9 +78,9 @@ class InMemoryNetworkTest {
             open(network, B, listener);
             network.change(faults -> faults.losing(0.5));
             for (byte i = 0; i < 100; i++) {
-                a.sendDatagram(B, Payload.of(new byte[] {i}));
+                a.sendDatagram(B, raw(new byte[] {i}));
             }
-            a.sendFrame(B, Payload.of(new byte[] {100})); // delivered after the datagrams, on the same thread
+            a.sendFrame(B, raw(new byte[] {100})); // delivered after the datagrams, on the same thread
             await().until(() -> listener.received.contains((byte) 100));
             return List.copyOf(listener.received);
         }
@@ -117,7 +117,7 @@ class InMemoryNetworkTest {
             for (InetSocketAddress to : List.of(B, C)) {
                 a.sendDatagram(to, message);
                 a.sendFrame(to, message);
-                a.sendFrame(to, Payload.of(new byte[] {2}));
+                a.sendFrame(to, raw(new byte[] {2}));
             }
             await().until(() -> newer.received.contains((byte) 2) && firstRelease.received.contains((byte) 2));
             assertThat(newer.received).containsExactly((byte) 1, (byte) 1, (byte) 2);
@@ -155,7 +155,7 @@ class InMemoryNetworkTest {
             open(network, B, listener);
             network.change(faults -> faults.losing(0.3));
             for (byte i = 0; i < 20; i++) {
-                a.sendFrame(B, Payload.of(new byte[] {i}));
+                a.sendFrame(B, raw(new byte[] {i}));
             }
             await().until(() -> !listener.received.isEmpty());
             await().during(Duration.ofMillis(100)).until(() -> listener.received.size() == 1);
@@ -174,11 +174,11 @@ class InMemoryNetworkTest {
             Transport a = open(network, A, sender);
             Transport b = open(network, B, listener);
             network.change(faults -> faults.cutting(Set.of(A_TO_B)));
-            a.sendFrame(B, Payload.of(new byte[] {1}));
-            b.sendFrame(A, Payload.of(new byte[] {2}));
+            a.sendFrame(B, raw(new byte[] {1}));
+            b.sendFrame(A, raw(new byte[] {2}));
             await().until(() -> sender.shed.equals(List.of(B)) && sender.received.equals(List.of((byte) 2)));
             network.change(faults -> Faults.NONE);
-            a.sendFrame(B, Payload.of(new byte[] {3}));
+            a.sendFrame(B, raw(new byte[] {3}));
             await().until(() -> listener.received.equals(List.of((byte) 3)));
         }
     }
@@ -190,7 +190,7 @@ class InMemoryNetworkTest {
             Transport a = open(network, A, new RecordingListener());
             open(network, B, listener);
             CompletableFuture<Throwable> failed = new CompletableFuture<>();
-            a.exchange(B, Payload.of(new byte[] {1}), new ExchangeHandler() {
+            a.exchange(B, raw(new byte[] {1}), new ExchangeHandler() {
                 @Override
                 public CompletionStage<?> onFrame(byte[] frame) {
                     return CompletableFuture.completedFuture(null);
@@ -210,5 +210,19 @@ class InMemoryNetworkTest {
             await().until(failed::isDone);
             assertThat(failed.join()).hasMessageContaining("Failed to reach");
         }
+    }
+
+    private static Payload raw(byte[] message) {
+        return new Payload() {
+            @Override
+            public byte[] complete() {
+                return message;
+            }
+
+            @Override
+            public byte[] encodedFor(Software peer) {
+                return message;
+            }
+        };
     }
 }
