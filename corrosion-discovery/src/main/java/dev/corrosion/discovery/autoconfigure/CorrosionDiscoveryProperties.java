@@ -55,8 +55,8 @@ public record CorrosionDiscoveryProperties(
     /**
      * Integration with Spring Cloud LoadBalancer.
      *
-     * @param writeThrough Whether to write changed instances to the load balancer's cache. If false, changed services
-     *     are evicted from it.
+     * @param writeThrough Whether the catalogue's instances may take the place of those in the load balancer's cache.
+     *     If false, all calls use the cache, and changed services are evicted from it.
      * @param direct Whether the load balancer reads the catalogue on each call, instead of using its cache and other
      *     discovery clients.
      */

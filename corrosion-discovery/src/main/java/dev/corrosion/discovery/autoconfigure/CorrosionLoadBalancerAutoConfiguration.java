@@ -5,6 +5,7 @@ import dev.corrosion.discovery.loadbalancer.DirectLoadBalancerConfiguration;
 import dev.corrosion.discovery.loadbalancer.InstanceCacheManager;
 import dev.corrosion.discovery.loadbalancer.LoadBalancerCacheRefresher;
 import dev.corrosion.discovery.loadbalancer.OtherClients;
+import dev.corrosion.discovery.loadbalancer.SnapshotSuppliers;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -21,7 +22,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.util.StringUtils;
 
-/** Auto-configuration of the integration with Spring Cloud LoadBalancer: updates its cache and sets its zone. */
+/** Auto-configuration of the integration with Spring Cloud LoadBalancer: keeps its instances current and sets its zone. */
 @AutoConfiguration(after = CorrosionDiscoveryAutoConfiguration.class)
 @ConditionalOnClass(LoadBalancerCacheManager.class)
 @ConditionalOnBean(CorrosionDiscovery.class)
@@ -33,21 +34,28 @@ public final class CorrosionLoadBalancerAutoConfiguration {
     }
 
     @Bean
-    LoadBalancerCacheRefresher corrosionLoadBalancerCacheRefresher(
-            CorrosionDiscovery discovery,
-            CorrosionDiscoveryProperties properties,
-            ListableBeanFactory beans,
-            ObjectProvider<LoadBalancerClientFactory> clients) {
+    SnapshotSuppliers corrosionSnapshotSuppliers(
+            CorrosionDiscovery discovery, CorrosionDiscoveryProperties properties, ListableBeanFactory beans) {
         OtherClients others = new OtherClients(beans);
         boolean writeThrough = properties.loadbalancer().writeThrough();
+        return new SnapshotSuppliers(discovery, service -> writeThrough && others.lack(service));
+    }
+
+    @Bean
+    LoadBalancerCacheRefresher corrosionLoadBalancerCacheRefresher(
+            CorrosionDiscovery discovery,
+            SnapshotSuppliers suppliers,
+            ListableBeanFactory beans,
+            ObjectProvider<LoadBalancerClientFactory> clients) {
         // Looked up in the bean factory, since the bean is not an autowire candidate and an injected provider would not
         // find it.
         return new LoadBalancerCacheRefresher(
                 discovery,
                 beans.getBeanProvider(LoadBalancerCacheManager.class),
-                service -> writeThrough && others.lack(service),
+                suppliers::isOnlyProvider,
                 () -> clients.stream()
                         .flatMap(factory -> factory.getContextNames().stream())
+                        .filter(suppliers::mayUseCache)
                         .toList());
     }
 
@@ -66,4 +74,12 @@ public final class CorrosionLoadBalancerAutoConfiguration {
     @ConditionalOnBooleanProperty("corrosion.discovery.loadbalancer.direct")
     @LoadBalancerClients(defaultConfiguration = DirectLoadBalancerConfiguration.class)
     static class Direct {}
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnBooleanProperty(
+            name = "corrosion.discovery.loadbalancer.direct",
+            havingValue = false,
+            matchIfMissing = true)
+    @LoadBalancerClients(defaultConfiguration = SnapshotSuppliers.Registration.class)
+    static class Standard {}
 }

@@ -1,6 +1,9 @@
 package dev.corrosion.discovery.loadbalancer;
 
 import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.function.BiFunction;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -17,6 +20,23 @@ public final class DefaultBeanReplacer implements BeanPostProcessor {
 
     private static final String SPRING_CLOUD = "org.springframework.cloud.";
 
+    /** Replacements by the class of the bean. They are lambdas, so that no optional class is loaded before its use. */
+    static final Map<String, BiFunction<ConfigurableListableBeanFactory, Object, Object>> REPLACEMENTS = Map.of(
+            SPRING_CLOUD + "loadbalancer.core.RoundRobinLoadBalancer",
+            (beans, bean) -> balancer(beans),
+            SPRING_CLOUD + "loadbalancer.blocking.client.BlockingLoadBalancerClient",
+            (beans, bean) -> new RestClientAttempts(beans),
+            SPRING_CLOUD + "client.loadbalancer.reactive.ReactorLoadBalancerExchangeFilterFunction",
+            (beans, bean) -> WebClientAttempts.create(beans),
+            SPRING_CLOUD + "client.loadbalancer.reactive.RetryableLoadBalancerExchangeFilterFunction",
+            (beans, bean) -> WebClientAttempts.createRetryable(beans),
+            SPRING_CLOUD + "gateway.filter.ReactiveLoadBalancerClientFilter",
+            (beans, bean) -> new GatewayAttempts(beans),
+            SPRING_CLOUD + "gateway.server.mvc.handler.ProxyExchangeHandlerFunction",
+            (beans, bean) -> new GatewayMvcAttempts(beans),
+            "org.springframework.web.reactive.socket.client.ReactorNettyWebSocketClient",
+            (beans, bean) -> new WebSocketAttempts(bean));
+
     private final ConfigurableListableBeanFactory beans;
 
     private DefaultBeanReplacer(ConfigurableListableBeanFactory beans) {
@@ -25,30 +45,20 @@ public final class DefaultBeanReplacer implements BeanPostProcessor {
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        if (!bean.getClass().getName().startsWith("org.springframework.") || !isDefinedBySpringCloud(name)) {
-            return bean;
-        }
-        return switch (bean.getClass().getSimpleName()) {
-            case "RoundRobinLoadBalancer" -> balancer();
-            case "BlockingLoadBalancerClient" -> new RestClientAttempts(beans);
-            case "ReactorLoadBalancerExchangeFilterFunction" -> WebClientAttempts.create(beans);
-            case "RetryableLoadBalancerExchangeFilterFunction" -> WebClientAttempts.createRetryable(beans);
-            case "ReactiveLoadBalancerClientFilter" -> new GatewayAttempts(beans);
-            case "ProxyExchangeHandlerFunction" -> new GatewayMvcAttempts(beans);
-            case "ReactorNettyWebSocketClient" -> new WebSocketAttempts(bean);
-            default -> bean;
-        };
+        var replacement = REPLACEMENTS.get(bean.getClass().getName());
+        return replacement != null && isDefinedIn(SPRING_CLOUD, beans, name) ? replacement.apply(beans, bean) : bean;
     }
 
-    private boolean isDefinedBySpringCloud(String name) {
+    /** Returns whether the name of the class that defines a bean has this prefix. */
+    static boolean isDefinedIn(String prefix, ConfigurableListableBeanFactory beans, String name) {
         Method method = beans.containsBeanDefinition(name)
                         && beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
                 ? definition.getResolvedFactoryMethod()
                 : null;
-        return method != null && method.getDeclaringClass().getName().startsWith(SPRING_CLOUD);
+        return method != null && method.getDeclaringClass().getName().startsWith(prefix);
     }
 
-    private Object balancer() {
+    private static Object balancer(BeanFactory beans) {
         Environment environment = beans.getBean(Environment.class);
         String service = String.valueOf(LoadBalancerClientFactory.getName(environment));
         return beans.getBean(LoadBalancers.class).create(service, ClientSettings.read(service, beans, environment));

@@ -51,7 +51,7 @@ public class DirectLoadBalancerConfiguration {
         return (configuration == null ? builder : configuration.apply(builder)).build(context);
     }
 
-    private static @Nullable UnaryOperator<ServiceInstanceListSupplierBuilder> configuration(Environment environment) {
+    static @Nullable UnaryOperator<ServiceInstanceListSupplierBuilder> configuration(Environment environment) {
         return CONFIGURATIONS.get(configurationName(environment));
     }
 

@@ -29,7 +29,8 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Writes changed services to the cache of Spring Cloud LoadBalancer immediately, so that the next call uses the current
- * instances. Without this, the cache would return removed instances for up to 35 seconds.
+ * instances. Without this, the cache would return removed instances for up to 35 seconds. Only services that are looked up through
+ * the cache are written; see {@link SnapshotSuppliers} for the others.
  *
  * <p>The cache contains the combined result of all discovery clients. It is therefore written only if no other client
  * has instances of the service. Otherwise, or if no instances are left, the service is evicted, and the next call asks
@@ -63,7 +64,7 @@ public final class LoadBalancerCacheRefresher implements SmartLifecycle {
             CorrosionDiscovery discovery,
             ObjectProvider<LoadBalancerCacheManager> caches,
             Predicate<String> isOnlyProvider) {
-        this(discovery, caches, isOnlyProvider, List::of);
+        this(discovery, caches, isOnlyProvider, discovery::services);
     }
 
     /**
@@ -71,7 +72,7 @@ public final class LoadBalancerCacheRefresher implements SmartLifecycle {
      *
      * @param caches provides the cache manager, if caching is enabled; called at each change
      * @param isOnlyProvider returns whether no other discovery client has instances of a service
-     * @param clients returns the service names used by load-balanced clients
+     * @param clients returns the service names of the load-balanced clients that may read the cache
      */
     public LoadBalancerCacheRefresher(
             CorrosionDiscovery discovery,
@@ -122,9 +123,10 @@ public final class LoadBalancerCacheRefresher implements SmartLifecycle {
 
     private void onChange(ServiceChangedEvent event) {
         String service = event.serviceId();
-        refresh(service);
-        Disposable timer = Mono.delay(SECOND_REFRESH_DELAY, scheduler).subscribe(tick -> refreshAgain(service));
-        Optional.ofNullable(timers.put(service, timer)).ifPresent(Disposable::dispose);
+        if (refresh(service)) {
+            Disposable timer = Mono.delay(SECOND_REFRESH_DELAY, scheduler).subscribe(tick -> refreshAgain(service));
+            Optional.ofNullable(timers.put(service, timer)).ifPresent(Disposable::dispose);
+        }
     }
 
     /** Does nothing after a stop, since the context and its cache may be closed. */
@@ -142,14 +144,20 @@ public final class LoadBalancerCacheRefresher implements SmartLifecycle {
         }
     }
 
-    private void refresh(String service) {
+    /** Returns whether anything looks the service up through the cache. */
+    private boolean refresh(String service) {
         LoadBalancerCacheManager manager = caches.getIfAvailable();
         Cache cache = manager == null ? null : manager.getCache(SERVICE_INSTANCE_CACHE_NAME);
-        if (cache != null) {
-            Stream.concat(Stream.of(service), clients.get().stream().filter(name -> ServiceName.same(name, service)))
-                    .distinct()
-                    .forEach(spelling -> refresh(cache, spelling));
+        if (cache == null) {
+            return false;
         }
+        List<String> spellings = Stream.concat(
+                        Stream.of(service).filter(name -> cache.get(name) != null),
+                        clients.get().stream().filter(name -> ServiceName.same(name, service)))
+                .distinct()
+                .toList();
+        spellings.forEach(spelling -> refresh(cache, spelling));
+        return !spellings.isEmpty();
     }
 
     private void refresh(Cache cache, String spelling) {

@@ -1,6 +1,8 @@
 /**
  * Integration with Spring Cloud LoadBalancer.
  *
+ * <p>{@code SnapshotSuppliers} gives each call the instances of the catalogue's current snapshot.
+ *
  * <p>{@code Chooser} is the state machine of one service and caller. {@code Rotation} gives the turns within the list
  * of a call, {@code OutlierDetector} judges series of bad calls, and {@code Latency} lowers the shares of slow
  * instances.

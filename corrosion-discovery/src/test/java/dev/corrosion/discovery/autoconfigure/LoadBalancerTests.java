@@ -9,6 +9,7 @@ import dev.corrosion.discovery.loadbalancer.DirectLoadBalancerConfiguration;
 import dev.corrosion.discovery.loadbalancer.InstanceCacheManager;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullUnmarked;
@@ -17,24 +18,32 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cache.Cache;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.core.CachingServiceInstanceListSupplier;
+import org.springframework.cloud.loadbalancer.core.DelegatingServiceInstanceListSupplier;
+import org.springframework.cloud.loadbalancer.core.RetryAwareServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.PriorityOrdered;
 
 /** Integration with the standard configurations of Spring Cloud LoadBalancer. */
 @NullUnmarked
 class LoadBalancerTests {
 
     private static final String DIRECT = "corrosion.discovery.loadbalancer.direct=true";
+    private static final String OWN_SUPPLIER = "test.own-supplier=true";
 
     private FakeCluster cluster;
     private Corrosion node;
@@ -104,14 +113,48 @@ class LoadBalancerTests {
 
     @Test
     void cachedInstancesExpire() {
-        run("spring.cloud.loadbalancer.cache.ttl=0s");
+        run(OWN_SUPPLIER, "spring.cloud.loadbalancer.cache.ttl=0s");
         assertThat(suppliedIds()).containsExactly("n1");
         assertThat(cachedIds()).isNull();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "default",
+                "zone-preference",
+                "weighted",
+                "subset",
+                "same-instance-preference",
+                "request-based-sticky-session"
+            })
+    void standardSuppliersKeepTheirLayersAndReadTheSnapshot(String configuration) {
+        String property = "spring.cloud.loadbalancer.configurations=" + configuration;
+        run(property);
+        assertThat(suppliedIds()).containsOnly("n1");
+        registerInstanceInZoneSouth();
+        assertThat(suppliedIds()).containsOnly("n1", "s1");
+        assertThat(cachedIds()).isNull();
+
+        var original = context.getBean(LoadBalancerClientFactory.class).getInstance("orders", OriginalSupplier.class);
+        assertThat(layersAboveTheCache(supplier())).isEqualTo(layersAboveTheCache(original.standard));
+    }
+
+    private static List<Class<?>> layersAboveTheCache(ServiceInstanceListSupplier supplier) {
+        List<Class<?>> layers = new ArrayList<>();
+        for (var layer = supplier;
+                layer instanceof DelegatingServiceInstanceListSupplier outer;
+                layer = outer.getDelegate()) {
+            layers.add(layer.getClass());
+        }
+        layers.removeAll(
+                List.of(RetryAwareServiceInstanceListSupplier.class, CachingServiceInstanceListSupplier.class));
+        return layers;
+    }
+
     @Test
-    void writesChangesToCacheImmediately() {
-        run();
+    void writesChangesToTheCacheOfAnOwnSupplierImmediately() {
+        run(OWN_SUPPLIER);
         assertThat(suppliedIds()).containsExactly("n1");
         registerInstanceInZoneSouth();
 
@@ -127,7 +170,7 @@ class LoadBalancerTests {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void refreshesAllSpellingsOfServiceName(boolean direct) {
-        run(direct ? DIRECT : "a=b");
+        run(direct ? DIRECT : OWN_SUPPLIER);
         assertThat(ids(supplier("ORDERS").get().blockFirst())).containsExactly("n1");
         registerInstanceInZoneSouth();
 
@@ -209,7 +252,37 @@ class LoadBalancerTests {
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
+    @LoadBalancerClients(defaultConfiguration = {OwnSupplier.class, OriginalSupplier.class})
     static class App {}
+
+    static class OwnSupplier {
+        @Bean
+        @ConditionalOnBooleanProperty("test.own-supplier")
+        ServiceInstanceListSupplier own(ConfigurableApplicationContext context) {
+            return ServiceInstanceListSupplier.builder()
+                    .withBlockingDiscoveryClient()
+                    .withCaching()
+                    .build(context);
+        }
+    }
+
+    /** Sees the first supplier of a client as Spring Cloud has built it. */
+    static class OriginalSupplier implements BeanPostProcessor, PriorityOrdered {
+        ServiceInstanceListSupplier standard;
+
+        @Override
+        public Object postProcessBeforeInitialization(Object bean, String name) {
+            if (standard == null && bean instanceof ServiceInstanceListSupplier supplier) {
+                standard = supplier;
+            }
+            return bean;
+        }
+
+        @Override
+        public int getOrder() {
+            return 0;
+        }
+    }
 
     /** Simulates the discovery client of another registry, such as Consul or Eureka. */
     static class OtherRegistry implements DiscoveryClient {

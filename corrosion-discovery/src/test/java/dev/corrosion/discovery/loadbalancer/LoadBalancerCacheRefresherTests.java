@@ -11,6 +11,7 @@ import dev.corrosion.spring.LiveStreams;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
@@ -52,7 +53,7 @@ class LoadBalancerCacheRefresherTests {
                 return manager;
             }
         };
-        refresher = new LoadBalancerCacheRefresher(discovery, caches, service -> true, java.util.List::of, time);
+        refresher = new LoadBalancerCacheRefresher(discovery, caches, service -> true, () -> List.of("orders"), time);
         refresher.start();
         cluster.write(ServiceRows.instance(node, "orders", "o", 80));
         await().until(() ->
