@@ -8,6 +8,8 @@ import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
 import dev.corrosion.discovery.catalog.NodeAvailability;
 import dev.corrosion.discovery.catalog.RepeatedTask;
+import dev.corrosion.discovery.writer.CatalogWrite;
+import dev.corrosion.discovery.writer.Table;
 import dev.corrosion.spring.internal.NodeLifecycle;
 import dev.corrosion.sql.MemberQueries;
 import java.time.Clock;
@@ -168,34 +170,39 @@ public final class AbsentNodeReaper implements AutoCloseable {
     }
 
     private void removeClients(String node, long exceptRun) {
-        corrosion.write(Statement.of(
-                "DELETE FROM services WHERE node_id = ? AND source = ? AND node_started <> ?",
-                node,
-                CatalogTables.CLIENT,
-                exceptRun));
+        new CatalogWrite()
+                .delete(
+                        Table.SERVICES,
+                        "node_id = ? AND source = ? AND node_started <> ?",
+                        node,
+                        CatalogTables.CLIENT,
+                        exceptRun)
+                .commit(corrosion);
         markClients(node, exceptRun);
     }
 
     /** Takes instances out of the catalogue, but keeps their rows for the case that their agent returns. */
     private void markClients(String node, long exceptRun) {
-        corrosion.write(Statement.of(
-                "UPDATE services SET status = 'DOWN', status_detail = ?"
-                        + " WHERE node_id = ? AND source IN (?, ?) AND node_started <> ? AND " + CatalogTables.SERVING,
-                WITHOUT_AGENT,
-                node,
-                CatalogTables.CLIENT,
-                CatalogTables.API,
-                exceptRun));
+        String clients = "node_id = ? AND source IN (?, ?) AND node_started <> ? AND " + CatalogTables.SERVING;
+        new CatalogWrite()
+                .setStatus(
+                        ServiceStatus.DOWN,
+                        WITHOUT_AGENT,
+                        clients,
+                        node,
+                        CatalogTables.CLIENT,
+                        CatalogTables.API,
+                        exceptRun)
+                .commit(corrosion);
     }
 
     /** Restores the clients of this node that others marked because they could not reach it. */
     private void unmarkClients() {
-        corrosion.write(Statement.of(
-                "UPDATE services SET status = 'UP', status_detail = ''"
-                        + " WHERE node_id = ? AND node_started = ? AND status = 'DOWN' AND status_detail = ?",
-                corrosion.actorId().toString(),
-                corrosion.status().startedAt().toEpochMilli(),
-                WITHOUT_AGENT));
+        String marked = "node_id = ? AND node_started = ? AND status = 'DOWN' AND status_detail = ?";
+        long started = corrosion.status().startedAt().toEpochMilli();
+        new CatalogWrite()
+                .setStatus(ServiceStatus.UP, "", marked, corrosion.actorId().toString(), started, WITHOUT_AGENT)
+                .commit(corrosion);
     }
 
     private boolean isPresent(String nodeId, NodeAvailability nodes) {
@@ -215,14 +222,11 @@ public final class AbsentNodeReaper implements AutoCloseable {
 
     private void remove(String node, Duration absence) {
         log.info("Deleting the catalogue rows of node {}, which has been absent for at least {}", node, absence);
-        corrosion.write(
-                Statement.of(
-                        "DELETE FROM checks WHERE node_id = ? AND " + OF_INSTANCE + " OR instance_id IN"
-                                + " (SELECT instance_id FROM services WHERE node_id = ?)",
-                        node,
-                        node),
-                Statement.of("DELETE FROM services WHERE node_id = ?", node),
-                Statement.of("DELETE FROM machines WHERE node_id = ?", node));
+        new CatalogWrite()
+                .delete(Table.CHECKS, "node_id = ? AND " + OF_INSTANCE, node)
+                .deleteInstances("node_id = ?", node)
+                .delete(Table.MACHINES, "node_id = ?", node)
+                .commit(corrosion);
     }
 
     private Set<String> nodesWithRows() {

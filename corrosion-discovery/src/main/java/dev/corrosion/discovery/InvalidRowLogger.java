@@ -1,6 +1,7 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.Row;
+import dev.corrosion.internal.Texts;
 import java.util.HashSet;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -30,11 +31,10 @@ final class InvalidRowLogger {
 
     synchronized void logInvalidRow(String instanceId, String problem, Row row) {
         if (loggedProblems.size() < MAX_WARNINGS && loggedProblems.add(instanceId)) {
-            String text = row.toString();
             log.warn(
                     "Ignoring invalid values in the table services: {}. {}{}",
                     problem,
-                    text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "..." : text,
+                    Texts.shortened(row.toString(), MAX_TEXT),
                     loggedProblems.size() == MAX_WARNINGS ? " Further invalid rows are not logged" : "");
         }
     }

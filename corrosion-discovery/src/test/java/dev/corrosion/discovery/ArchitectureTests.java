@@ -1,6 +1,7 @@
 package dev.corrosion.discovery;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.Map.entry;
@@ -13,6 +14,8 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import dev.corrosion.Corrosion;
+import dev.corrosion.discovery.writer.CatalogWrite;
 import java.util.List;
 import java.util.Map;
 
@@ -66,6 +69,8 @@ class ArchitectureTests {
             .ensureAllClassesAreContainedInArchitecture()
             .layer("catalogue")
             .definedBy(parts("terms", "catalog", "entries"))
+            .layer("writer")
+            .definedBy(parts("writer"))
             .layer("registration")
             .definedBy(parts("registration", "foreign"))
             .layer("Spring Cloud")
@@ -80,16 +85,28 @@ class ArchitectureTests {
             .definedBy(parts("autoconfigure"))
             .whereLayer("catalogue")
             .mayNotAccessAnyLayer()
-            .whereLayer("registration")
+            .whereLayer("writer")
             .mayOnlyAccessLayers("catalogue")
+            .whereLayer("registration")
+            .mayOnlyAccessLayers("catalogue", "writer")
             .whereLayer("Spring Cloud")
             .mayOnlyAccessLayers("catalogue", "registration")
             .whereLayer("Consul")
             .mayOnlyAccessLayers("catalogue", "registration")
             .whereLayer("Eureka")
-            .mayOnlyAccessLayers("catalogue", "registration")
+            .mayOnlyAccessLayers("catalogue", "writer", "registration")
             .whereLayer("Prometheus")
             .mayOnlyAccessLayers("catalogue");
+
+    @ArchTest
+    static final ArchRule oneClassWritesTheTables = noClasses()
+            .that()
+            .doNotBelongToAnyOf(CatalogWrite.class)
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "a write to the node",
+                    access -> access.getTargetOwner().isAssignableTo(Corrosion.class)
+                            && access.getName().matches("write.*|dataSource")));
 
     @ArchTest
     static final ArchRule partsHaveNoCycles = slices().assignedFrom(new SliceAssignment() {

@@ -1,8 +1,8 @@
 package dev.corrosion.discovery.catalog;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.internal.BoundedMap;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import reactor.core.publisher.Mono;
@@ -17,12 +17,7 @@ final class AppliedVersions {
     private record Waiter(ActorId actor, long version, MonoSink<Void> sink) {}
 
     /** Guarded by this, like the waiters. */
-    private final Map<ActorId, Long> versions = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<ActorId, Long> eldest) {
-            return size() > MAX_ACTORS;
-        }
-    };
+    private final Map<ActorId, Long> versions = BoundedMap.lru(MAX_ACTORS);
 
     private final List<Waiter> waiters = new ArrayList<>();
 

@@ -6,6 +6,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.internal.BackOff;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.sql.FixedQuery;
@@ -21,7 +22,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import reactor.util.retry.Retry;
 
 /**
  * Reads the catalogue and follows its changes: instances from the database, and members from the memory of the node. Instances change together
@@ -29,8 +29,7 @@ import reactor.util.retry.Retry;
  */
 final class CatalogFeed {
 
-    private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(200);
-    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(10);
+    private static final BackOff RETRY_DELAY = new BackOff(Duration.ofMillis(200), Duration.ofSeconds(10));
 
     private static final String COLUMNS = "service, service_group, node_id, node_started, host, port, secure, scheme,"
             + " zone, version, weight, tags, metadata, source, status, status_detail";
@@ -118,9 +117,8 @@ final class CatalogFeed {
                     return Flux.empty();
                 })
                 .repeatWhen(ends -> ends.concatMap(end -> members().take(1)))
-                .retryWhen(Retry.backoff(Long.MAX_VALUE, MIN_RETRY_DELAY)
-                        .maxBackoff(MAX_RETRY_DELAY)
-                        .transientErrors(true)
+                .retryWhen(RETRY_DELAY
+                        .forever()
                         .scheduler(Pool.elastic()) // a retry reads the database
                         .doBeforeRetry(retry -> onFailure.accept(retry.failure())));
     }

@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.List;
@@ -57,8 +58,7 @@ public final class LiveCatalog implements AutoCloseable {
 
     private volatile boolean writable = true;
 
-    /** Whether the current failure has been logged as a warning. */
-    private volatile boolean warned;
+    private final FailureLog failures = new FailureLog(log);
 
     private LiveCatalog(Corrosion corrosion, @Nullable String namespace) {
         this.corrosion = corrosion;
@@ -222,24 +222,18 @@ public final class LiveCatalog implements AutoCloseable {
     private void onFailure(Throwable cause) {
         if (cause instanceof RowChanges.NodeStoppedException) {
             log.debug("The service catalogue is not updated until the node is started again");
-        } else if (warned) {
-            log.debug("Retry of the service catalogue's subscriptions failed", cause);
         } else {
-            log.warn(
+            failures.failed(
                     "Failed to follow changes of the service catalogue; until a retry succeeds, discovery clients and DNS use the"
                             + " last snapshot, and lookups by HTTP get status 503: {}",
                     cause.getMessage(),
                     cause);
-            warned = true;
         }
         failure = cause;
     }
 
     private void update(CatalogFeed.Update update) {
-        if (warned) {
-            log.info("The service catalogue is being updated again");
-            warned = false;
-        }
+        failures.succeeded("The service catalogue is being updated again");
         unconnected.update(update.catalog());
         synchronized (this) {
             catalog = update.catalog();

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.catalog;
 
+import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -22,7 +23,7 @@ public final class RepeatedTask {
     /** Identifies the runs since the last start. A stop does not interrupt a transaction. */
     private volatile @Nullable Object generation;
 
-    private boolean failing;
+    private final FailureLog failures = new FailureLog(log);
 
     /**
      * @param retry time from a failure until the next run
@@ -63,17 +64,11 @@ public final class RepeatedTask {
     public synchronized Duration runOnce() {
         try {
             Duration next = task.call();
-            if (failing) {
-                log.info("This node can {} again", purpose);
-            }
-            failing = false;
+            failures.succeeded("This node can {} again", purpose);
             return next;
         } catch (Exception | Error e) {
-            if (!failing) {
-                log.warn("Failed to {}; trying again: {}", purpose, e.toString());
-                log.debug("The cause was", e);
-            }
-            failing = true;
+            failures.failed("Failed to {}; trying again: {}", purpose, e.toString());
+            log.debug("The cause was", e);
             return retry;
         }
     }

@@ -12,6 +12,7 @@ import dev.corrosion.discovery.foreign.ServiceCheck;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
 import dev.corrosion.http.ApiResponse;
+import dev.corrosion.internal.Texts;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -120,10 +121,7 @@ final class AgentWriteEndpoints {
     }
 
     private static String reason(Call call) {
-        String text = call.query()
-                .getOrDefault("reason", "")
-                .replaceAll("\\p{Cntrl}", " ")
-                .strip();
+        String text = Texts.oneLine(call.query().getOrDefault("reason", "")).strip();
         return text.substring(0, Math.min(text.length(), ServiceCheck.MAX_TEXT));
     }
 

@@ -1,8 +1,8 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.internal.BoundedMap;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -34,13 +34,7 @@ final class ResponseIndexes {
     private final Clock clock;
 
     /** Last index of each request, in access order. */
-    private final Map<ReadParameters, LastIndex> lastIndexes = new LinkedHashMap<>(16, 0.75f, true) {
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<ReadParameters, LastIndex> eldest) {
-            return size() > MAX_REMEMBERED;
-        }
-    };
+    private final Map<ReadParameters, LastIndex> lastIndexes = BoundedMap.lru(MAX_REMEMBERED);
 
     private record LastIndex(String hash, long index) {}
 

@@ -7,10 +7,12 @@ import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.Columns;
+import dev.corrosion.discovery.writer.CatalogWrite;
+import dev.corrosion.discovery.writer.Table;
+import dev.corrosion.discovery.writer.WantedRow;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The nodes to which Eureka's clients send requests. Each announces itself by a row in {@code checks} that belongs to no instance.
@@ -23,12 +25,12 @@ final class Agents {
 
     private static final Duration ANNOUNCEMENT_INTERVAL = Duration.ofHours(1);
 
-    /** Deletes the rows of forgotten agents, and of those whose address this node has, or whose name on another host. */
-    private static final String DELETE_REPLACED = """
-            DELETE FROM checks WHERE instance_id = :key AND (updated_at < :oldest
+    /** Condition for the rows of forgotten agents, and of those whose address this node has, or whose name on another host. */
+    private static final String REPLACED = """
+            instance_id = ? AND (updated_at < ?
                 OR node_id NOT IN (SELECT id FROM corrosion_members WHERE state IN ('ALIVE', 'SUSPECT'))
-                    AND json_valid(definition) AND iif(definition ->> 'host' = :host,
-                        definition ->> 'port' = :port, definition ->> 'name' = :name))""";
+                    AND json_valid(definition) AND iif(definition ->> 'host' = ?,
+                        definition ->> 'port' = ?, definition ->> 'name' = ?))""";
 
     private final Corrosion corrosion;
     private final String key;
@@ -86,31 +88,17 @@ final class Agents {
         String host = node.address().getHostString();
         int port = node.address().getPort();
         long now = clock.millis();
-        corrosion.write(
-                Statement.of(
-                        DELETE_REPLACED,
-                        Map.of(
-                                "key",
-                                key,
-                                "oldest",
-                                now - RETENTION.toMillis(),
-                                "host",
-                                host,
-                                "port",
-                                port,
-                                "name",
-                                node.name())),
-                Statement.of(
-                        "INSERT INTO checks (instance_id, check_id, node_id, kind, status, definition, updated_at)"
-                                + " VALUES (?, ?, ?, ?, 'PASSING', json_object('name', ?, 'host', ?, 'port', ?), ?)"
-                                + " ON CONFLICT DO UPDATE SET node_id = excluded.node_id, definition = excluded.definition, updated_at = excluded.updated_at",
-                        key,
-                        self,
-                        self,
-                        CatalogTables.EUREKA_AGENT,
-                        node.name(),
-                        host,
-                        port,
-                        now));
+        WantedRow announcement = WantedRow.check(key, self)
+                .set("node_id", self)
+                .set("kind", CatalogTables.EUREKA_AGENT)
+                .set("status", "PASSING")
+                .set("updated_at", now)
+                .setOnWrite(
+                        "definition",
+                        Statement.of("json_object('name', ?, 'host', ?, 'port', ?)", node.name(), host, port));
+        new CatalogWrite()
+                .delete(Table.CHECKS, REPLACED, key, now - RETENTION.toMillis(), host, port, node.name())
+                .put(announcement)
+                .commit(corrosion);
     }
 }

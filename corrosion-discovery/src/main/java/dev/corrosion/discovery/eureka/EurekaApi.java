@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.eureka;
 
+import com.sun.net.httpserver.Headers;
 import dev.corrosion.Corrosion;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.WriteResult;
@@ -10,6 +11,7 @@ import dev.corrosion.discovery.catalog.SteadyClock;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.Texts;
 import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -255,7 +257,7 @@ public final class EurekaApi implements ApiExtension, SmartLifecycle {
     }
 
     static String printable(String text) {
-        return text.substring(0, Math.min(text.length(), 500)).replaceAll("\\p{Cntrl}", " ");
+        return Texts.oneLine(Texts.shortened(text, 500));
     }
 
     private static RepeatedTask repeated(String purpose, Callable<Duration> task) {

@@ -5,12 +5,15 @@ import static dev.corrosion.discovery.catalog.Columns.text;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.ServiceStatus;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.ManagementMetadata;
 import dev.corrosion.discovery.eureka.Instance.Name;
 import dev.corrosion.discovery.eureka.Instance.Status;
 import dev.corrosion.discovery.eureka.Registration.Origin;
 import dev.corrosion.discovery.eureka.Registration.State;
+import dev.corrosion.discovery.writer.CatalogWrite;
+import dev.corrosion.discovery.writer.WantedRow;
 import dev.corrosion.internal.AddressText;
 import dev.corrosion.internal.Sha256;
 import dev.corrosion.spring.StandardJsonParser;
@@ -22,7 +25,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.json.JsonWriter;
 
@@ -63,54 +65,36 @@ final class InstanceRows {
                 namespace);
     }
 
-    /** Returns the statements that insert or update the rows of an instance. */
-    static List<Statement> put(String namespace, Registration row) {
-        Map<String, Object> service = columns(row.instance());
-        service.put("namespace", namespace);
-        service.put("metadata", JSON.writeToString(new TreeMap<>(row.instance().metadata())));
-        service.put("source", CatalogTables.EUREKA);
-        service.put("node_started", Long.MAX_VALUE); // outlasts restarts, also in the view of earlier versions
-        service.put("registered_at", row.registered());
+    /** Returns the rows of an instance. */
+    static List<WantedRow> wanted(String namespace, Registration row) {
+        Map<String, Object> owner = Map.of("node_id", row.node(), "updated_at", row.updated());
+        WantedRow service = WantedRow.service(row.key())
+                .setAll(columns(row.instance()))
+                .set("namespace", namespace)
+                .set("metadata", JSON.writeToString(new TreeMap<>(row.instance().metadata())))
+                .set("source", CatalogTables.EUREKA)
+                .set("node_started", Long.MAX_VALUE) // outlasts restarts, also in the view of earlier versions
+                .set("registered_at", row.registered());
         Map<String, Object> definition = InstanceFields.of(row.instance());
         definition.remove(InstanceFields.METADATA);
         definition.put("name", "Lease of Eureka's API");
         definition.put(COPY, row.origin() == Origin.COPY);
-        Map<String, Object> check = new TreeMap<>(Map.of(
-                "check_id", CHECK, "kind", "ttl", "status", "PASSING", "definition", JSON.writeToString(definition)));
-        return List.of(upsert("services", service, row), upsert("checks", check, row));
-    }
-
-    private static Statement upsert(String table, Map<String, Object> columns, Registration row) {
-        columns.put("node_id", row.node());
-        columns.put("updated_at", row.updated());
-        String updates = columns.keySet().stream()
-                .filter(column -> !column.equals("check_id"))
-                .map(column -> column + " = excluded." + column)
-                .collect(Collectors.joining(", "));
-        columns.put("instance_id", row.key());
-        return Statement.of(
-                "INSERT INTO " + table + " (" + String.join(", ", columns.keySet()) + ") VALUES (?"
-                        + ", ?".repeat(columns.size() - 1) + ") ON CONFLICT DO UPDATE SET " + updates,
-                columns.values().toArray());
-    }
-
-    static List<Statement> delete(String key) {
-        return List.of(
-                Statement.of("DELETE FROM services WHERE instance_id = ?", key),
-                Statement.of("DELETE FROM checks WHERE instance_id = ?", key));
+        WantedRow check = WantedRow.check(row.key(), CHECK)
+                .set("kind", "ttl")
+                .set("status", "PASSING")
+                .set("definition", JSON.writeToString(definition));
+        return List.of(service.setAll(owner), check.setAll(owner));
     }
 
     /**
-     * Returns the statement that takes out the instance of an absent node. It is not deleted, so that a node that was only cut off
+     * Takes out the instance of an absent node. It is not deleted, so that a node that was only cut off
      * can tell this from a deregistration.
      *
      * @param lastResort whether it is still called if its service has no better instance
      */
-    static Statement expire(String key, boolean lastResort) {
-        return Statement.of(
-                "UPDATE services SET status = 'DOWN', status_detail = ? WHERE instance_id = ?",
-                (lastResort ? CatalogTables.UNHEALTHY : "") + EXPIRED,
-                key);
+    static void expire(CatalogWrite write, String key, boolean lastResort) {
+        write.setStatus(
+                ServiceStatus.DOWN, (lastResort ? CatalogTables.UNHEALTHY : "") + EXPIRED, "instance_id = ?", key);
     }
 
     /** Spring's clients find a service by its first virtual host name, not by the name of the application. */
@@ -164,8 +148,9 @@ final class InstanceRows {
         if (text(row, "status_detail").endsWith(EXPIRED)) {
             return State.EXPIRED;
         }
-        return columns(instance).entrySet().stream()
-                        .allMatch(column -> column.getValue().equals(row.get(column.getKey())))
+        return WantedRow.service(text(row, "instance_id"))
+                        .setAll(columns(instance))
+                        .matches(row)
                 ? State.INTACT
                 : State.ALTERED;
     }

@@ -1,14 +1,13 @@
 package dev.corrosion.discovery.eureka;
 
-import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.eureka.Instance.Name;
 import dev.corrosion.discovery.eureka.Registration.State;
+import dev.corrosion.discovery.writer.CatalogWrite;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +72,7 @@ final class LeaseMonitor {
         Agents.View known = leased.isEmpty() ? Agents.View.NONE : agents.read();
         noteAbsent(known.absent(catalog));
         Map<String, Long> absent = new HashMap<>();
-        List<Statement> marks = new ArrayList<>();
+        CatalogWrite marks = new CatalogWrite();
         for (List<Registration> rows : leased) {
             for (Registration row : rows) {
                 if (registry.owns(row)) {
@@ -84,13 +83,13 @@ final class LeaseMonitor {
                     Duration timeout = Registry.timeout(row.instance(), row.origin())
                             .plus(row.origin() == Registration.Origin.CLIENT ? Leases.MAX_EXTENSION : Duration.ZERO);
                     if (leases.time() - since > timeout.toMillis() && marks.size() < MAX_MARKED) {
-                        marks.add(mark(catalog, row));
+                        mark(marks, catalog, row);
                     }
                 }
             }
         }
         absentSince = absent;
-        if (registry.write(marks).version() > 0) {
+        if (registry.commit(marks).version() > 0) {
             log.warn(
                     "Took out {} instances of Eureka's API: their agent is absent, and no other one has received a heartbeat",
                     marks.size());
@@ -158,13 +157,13 @@ final class LeaseMonitor {
     }
 
     /** A node that may be cut off itself keeps the instances as a last resort. */
-    private Statement mark(Catalog catalog, Registration row) {
+    private void mark(CatalogWrite write, Catalog catalog, Registration row) {
         Catalog.Node node = catalog.nodes().get(row.node());
         boolean mayBeCutOff = node == null
                 ? catalog.nodes().keySet().stream()
                         .noneMatch(id -> !id.equals(registry.self()) && isPresent(catalog, id))
                 : node.standing() == Standing.KEPT;
-        return InstanceRows.expire(row.key(), mayBeCutOff && row.instance().status() == Instance.Status.UP);
+        InstanceRows.expire(write, row.key(), mayBeCutOff && row.instance().status() == Instance.Status.UP);
     }
 
     private void expire(Name name) {

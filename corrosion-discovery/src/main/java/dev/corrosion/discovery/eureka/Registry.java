@@ -1,14 +1,13 @@
 package dev.corrosion.discovery.eureka;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import dev.corrosion.discovery.eureka.Instance.Name;
 import dev.corrosion.discovery.eureka.Registration.Origin;
 import dev.corrosion.discovery.eureka.Registration.State;
+import dev.corrosion.discovery.writer.CatalogWrite;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -91,10 +90,11 @@ final class Registry {
             if (all.isEmpty()) {
                 listing.requireRoom();
             }
-            List<Statement> statements = new ArrayList<>();
+            CatalogWrite write = new CatalogWrite();
             all.stream()
-                    .filter(row -> !row.key().equals(ownKey))
-                    .forEach(row -> statements.addAll(InstanceRows.delete(row.key())));
+                    .map(Registration::key)
+                    .filter(key -> !key.equals(ownKey))
+                    .forEach(write::deleteInstance);
             Registration row = current();
             if (row == null
                     || !row.key().equals(ownKey)
@@ -105,11 +105,11 @@ final class Registry {
                 long now = clock.millis();
                 long registered = row == null ? now : row.registered();
                 long updated = row == null ? now : Math.max(now, row.updated() + 1);
-                statements.addAll(InstanceRows.put(
-                        namespace,
-                        new Registration(instance, origin, State.INTACT, ownKey, self(), registered, updated)));
+                Registration own =
+                        new Registration(instance, origin, State.INTACT, ownKey, self(), registered, updated);
+                InstanceRows.wanted(namespace, own).forEach(write::put);
             }
-            WriteResult result = write(statements);
+            WriteResult result = commit(write);
             leases.begin(instance, timeout(instance, origin), true);
             return result;
         }
@@ -128,19 +128,20 @@ final class Registry {
         }
 
         private WriteResult remove(Stream<String> keys) {
-            WriteResult result =
-                    write(keys.flatMap(key -> InstanceRows.delete(key).stream()).toList());
+            CatalogWrite write = new CatalogWrite();
+            keys.forEach(write::deleteInstance);
+            WriteResult result = commit(write);
             leases.end(name);
             return result;
         }
     }
 
-    WriteResult write(List<Statement> statements) {
-        return statements.isEmpty() ? nothing() : corrosion.write(statements.toArray(Statement[]::new));
+    WriteResult commit(CatalogWrite write) {
+        return write.commit(corrosion);
     }
 
     /** Returns the result of an edit that has changed nothing. */
     WriteResult nothing() {
-        return new WriteResult(corrosion.actorId(), 0, List.of());
+        return commit(new CatalogWrite());
     }
 }

@@ -1,10 +1,13 @@
 package dev.corrosion.discovery.foreign;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.discovery.writer.CatalogWrite;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -31,14 +34,18 @@ public final class ForeignMirror {
     public void show(List<ForeignService> services) {
         Map<String, ForeignService> wanted = services.stream()
                 .collect(Collectors.toMap(ForeignService::id, Function.identity(), (first, second) -> first));
-        table.ids().stream().filter(id -> !wanted.containsKey(id)).forEach(id -> table.write(table.toRemove(id)));
+        Set<String> ids = new LinkedHashSet<>(table.ids());
+        ids.addAll(wanted.keySet());
         Instant started = corrosion.status().startedAt();
-        wanted.forEach((id, service) -> {
-            // An instance that has moved to the API of this node wins over its copy.
-            if (!table.isTaken(id)) {
-                table.write(table.toPut(
-                        id, ServiceColumns.of(LocalService.of(service), null), started, false, check -> ""));
+        for (String id : ids) {
+            ForeignService service = wanted.get(id);
+            CatalogWrite write = new CatalogWrite();
+            if (service == null) {
+                table.remove(write, id);
+            } else if (!table.isTaken(id)) { // an instance that has moved to the API of this node wins over its copy
+                table.put(write, id, ServiceColumns.of(LocalService.of(service), null), started, false, check -> "");
             }
-        });
+            table.commit(write);
+        }
     }
 }

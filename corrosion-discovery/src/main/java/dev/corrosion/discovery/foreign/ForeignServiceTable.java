@@ -9,6 +9,9 @@ import dev.corrosion.client.traffic.TrafficRule;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.Maintenance;
 import dev.corrosion.discovery.foreign.ServiceColumns.Values;
+import dev.corrosion.discovery.writer.CatalogWrite;
+import dev.corrosion.discovery.writer.Table;
+import dev.corrosion.discovery.writer.WantedRow;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -19,10 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,9 +34,6 @@ final class ForeignServiceTable {
 
     /** Least time between two writes of a check for its output alone, which may differ in each result. */
     private static final Duration OUTPUT_INTERVAL = Duration.ofMinutes(1);
-
-    private static final String SET_OUTPUT =
-            "UPDATE checks SET output = ?, updated_at = ? WHERE instance_id = ? AND check_id = ?";
 
     private final Corrosion corrosion;
     private final String source;
@@ -98,46 +95,48 @@ final class ForeignServiceTable {
     }
 
     /**
-     * Returns the statements that give the rows of an instance the wanted values; none if they have them.
+     * Adds to a transaction what gives the rows of an instance the wanted values.
      *
      * @param started start of this run of the node
      * @param isNew whether it is unlikely to have rows, so that writing all of them costs less than to look
      * @param outputs output by check ID; written with another change of the check, or as a {@linkplain #isNewReason new reason}
+     * @return number of checks that differ only in their output
      */
-    List<Statement> toPut(
-            String id, ServiceColumns wanted, Instant started, boolean isNew, Function<String, String> outputs) {
-        List<Statement> statements = new ArrayList<>();
-        Map<String, Object> service = owned(id, wanted.service());
-        service.put("node_started", started.toEpochMilli());
-        service.put("source", source);
-        if (isNew || rows("services", id).stream().noneMatch(row -> has(row, service))) {
-            service.put("registered_at", clock.millis());
-            statements.add(upsert("services", service));
-        }
+    int put(
+            CatalogWrite write,
+            String id,
+            ServiceColumns wanted,
+            Instant started,
+            boolean isNew,
+            Function<String, String> outputs) {
+        String key = stored(instanceId(id));
+        WantedRow service = owned(WantedRow.service(key), wanted.service())
+                .set("node_started", started.toEpochMilli())
+                .set("source", source)
+                .setOnInsert("registered_at", clock.millis());
         Map<String, Row> present = new HashMap<>();
         if (isNew) {
-            statements.add(Statement.of(
-                    "DELETE FROM checks WHERE instance_id = ? AND check_id <> ?", instanceId(id), TrafficRule.CHECK));
+            write.put(service).delete(Table.CHECKS, "instance_id = ? AND check_id <> ?", key, TrafficRule.CHECK);
         } else {
+            write.reconcile(service, rows("services", id).stream().findFirst().orElse(null));
             rows("checks", id).forEach(row -> present.put(String.valueOf(row.get("check_id")), row));
         }
+        int newReasons = 0;
         for (Map<String, Object> columns : wanted.checks()) {
-            Map<String, Object> check = owned(id, columns);
-            String checkId = String.valueOf(check.get("check_id"));
-            Row row = present.remove(stored(checkId));
+            String checkId = String.valueOf(columns.get("check_id"));
             String output = stored(outputs.apply(checkId));
-            if (row == null || !has(row, check)) {
-                check.put("output", output);
-                statements.add(upsert("checks", check));
+            WantedRow check =
+                    owned(WantedRow.check(key, stored(checkId)), columns).setOnWrite("output", output);
+            Row row = present.remove(stored(checkId));
+            if (row == null || !check.matches(row)) {
+                write.put(check);
             } else if (isNewReason(row, output, started)) {
-                statements.add(Statement.of(SET_OUTPUT, output, clock.millis(), instanceId(id), stored(checkId)));
+                write.put(check);
+                newReasons++;
             }
         }
-        for (Row row : present.values()) {
-            statements.add(Statement.of(
-                    "DELETE FROM checks WHERE instance_id = ? AND check_id = ?", instanceId(id), row.get("check_id")));
-        }
-        return statements;
+        present.values().forEach(write::deleteCheck);
+        return newReasons;
     }
 
     /** Returns whether to write the output of a check that keeps failing: the first at once, others after an interval. */
@@ -155,21 +154,9 @@ final class ForeignServiceTable {
         return Math.abs(clock.millis() - millis) < OUTPUT_INTERVAL.toMillis();
     }
 
-    /** Returns whether a statement only brings the output of a check up to date. */
-    static boolean setsOutput(Statement statement) {
-        return statement.sql().equals(SET_OUTPUT);
-    }
-
-    private Map<String, Object> owned(String id, Map<String, Object> columns) {
-        Map<String, Object> row = new TreeMap<>(columns);
-        row.put("instance_id", instanceId(id));
-        row.put("node_id", nodeId());
-        return row;
-    }
-
-    private static boolean has(Row row, Map<String, Object> values) {
-        return values.entrySet().stream()
-                .allMatch(value -> stored(value.getValue().toString()).equals(String.valueOf(row.get(value.getKey()))));
+    private WantedRow owned(WantedRow row, Map<String, Object> columns) {
+        columns.forEach((column, value) -> row.set(column, value instanceof String text ? stored(text) : value));
+        return row.set("node_id", nodeId()).setOnWrite("updated_at", clock.millis());
     }
 
     /** Replaces halves of surrogate pairs. The database cannot keep them, so their row would differ after each write. */
@@ -177,31 +164,14 @@ final class ForeignServiceTable {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
-    private Statement upsert(String table, Map<String, Object> row) {
-        row.put("updated_at", clock.millis());
-        row.replaceAll((column, value) -> value instanceof String text ? stored(text) : value);
-        String updates = row.keySet().stream()
-                .filter(column ->
-                        !Set.of("instance_id", "check_id", "registered_at").contains(column))
-                .map(column -> column + " = excluded." + column)
-                .collect(Collectors.joining(", "));
-        return Statement.of(
-                "INSERT INTO " + table + " (" + String.join(", ", row.keySet()) + ") VALUES (?"
-                        + ", ?".repeat(row.size() - 1) + ") ON CONFLICT DO UPDATE SET " + updates,
-                row.values().toArray());
-    }
-
-    /** Returns the statements that remove an instance; none if it has no rows, or those of another source. */
-    List<Statement> toRemove(String id) {
+    /** Adds the deletion of an instance to a transaction, unless it has no rows or those of another source. */
+    void remove(CatalogWrite write, String id) {
         List<Row> rows = rows("services", id);
         if (rows.isEmpty()
-                ? rows("checks", id).isEmpty()
-                : !source.equals(rows.get(0).get("source"))) {
-            return List.of();
+                ? !rows("checks", id).isEmpty()
+                : source.equals(rows.get(0).get("source"))) {
+            write.deleteInstance(instanceId(id));
         }
-        return List.of(
-                Statement.of("DELETE FROM services WHERE instance_id = ?", instanceId(id)),
-                Statement.of("DELETE FROM checks WHERE instance_id = ?", instanceId(id)));
     }
 
     /** Returns whether the row of an instance is that of another source. */
@@ -209,12 +179,9 @@ final class ForeignServiceTable {
         return rows("services", id).stream().anyMatch(row -> !source.equals(row.get("source")));
     }
 
-    /** Executes statements, if there are any, in one transaction. Returns it if it has changed something. */
-    Optional<WriteResult> write(List<Statement> statements) {
-        if (statements.isEmpty()) {
-            return Optional.empty();
-        }
-        WriteResult result = corrosion.write(statements.toArray(Statement[]::new));
+    /** Commits a transaction, and returns its result if it has changed something. */
+    Optional<WriteResult> commit(CatalogWrite write) {
+        WriteResult result = write.commit(corrosion);
         if (result.version() == 0) {
             return Optional.empty();
         }

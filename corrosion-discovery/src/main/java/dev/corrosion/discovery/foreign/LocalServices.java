@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.discovery.foreign.ForeignRegistry.CheckState;
 import dev.corrosion.discovery.foreign.RegistrationFiles.Owner;
+import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.NodeInternals;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ public final class LocalServices {
     private volatile long size;
 
     private volatile RegistrationFiles files = new RegistrationFiles(null, List.of());
-    private boolean diskFailed;
+    private final FailureLog failures = new FailureLog(log);
     private volatile Owner owner = new Owner("", 0, null);
     private volatile String host = "";
 
@@ -334,12 +335,9 @@ public final class LocalServices {
     private void tryOnDisk(Runnable change) {
         try {
             change.run();
-            diskFailed = false;
+            failures.succeeded();
         } catch (CorrosionException e) {
-            if (!diskFailed) {
-                log.warn("{}", e.getMessage());
-            }
-            diskFailed = true;
+            failures.failed("{}", e.getMessage());
         }
     }
 

@@ -4,9 +4,9 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.writer.CatalogWrite;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,13 +60,7 @@ final class OrphanedRows implements Runnable {
 
     private void handle(String node, Row row) {
         if (node.equals(formerId)) {
-            String rows = "FROM services WHERE node_id = ? AND source = ?";
-            table.write(List.of(
-                    Statement.of(
-                            "DELETE FROM checks WHERE instance_id IN (SELECT instance_id " + rows + ")",
-                            node,
-                            CatalogTables.API),
-                    Statement.of("DELETE " + rows, node, CatalogTables.API)));
+            table.commit(new CatalogWrite().deleteInstances("node_id = ? AND source = ?", node, CatalogTables.API));
         } else {
             log.warn(
                     "Node {} is absent. The {} instances that were registered with it through Consul's API are no longer UP,"

@@ -5,7 +5,8 @@ import static dev.corrosion.discovery.registration.RegistrationCallbacks.safely;
 import dev.corrosion.Internal;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.ServiceStatus;
-import dev.corrosion.discovery.registration.CatalogWriter.DeregistrationResult;
+import dev.corrosion.discovery.registration.ApplicationRows.DeregistrationResult;
+import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.autoconfigure.NodeReadiness;
 import dev.corrosion.spring.autoconfigure.TestIsolation;
@@ -73,8 +74,7 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
     /** Whether the application and its management server are registered. */
     private boolean complete;
 
-    /** Whether the last attempt to register or deregister failed. */
-    private boolean failing;
+    private final FailureLog failures = new FailureLog(log);
 
     private Mono<Long> shutdownDelay = Mono.empty();
 
@@ -195,7 +195,7 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
     private void register() {
         try {
             registerAll();
-            failing = false;
+            failures.succeeded();
         } catch (RuntimeException e) {
             if (rules.failFast()) {
                 throw e;
@@ -294,7 +294,7 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
             long startNanos = System.nanoTime();
             DeregistrationResult result = registry.deregisterAll(registered, !rules.deregister() && !replaced, timeout);
             registered = List.of();
-            failing = false;
+            failures.succeeded();
             shutdownDelay = startDelay(rules.remainingDelay(result, Duration.ofNanos(System.nanoTime() - startNanos)));
         } catch (RuntimeException e) {
             retry("deregister", e, () -> removeRowsAgain(timeout));
@@ -302,10 +302,8 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
     }
 
     private void retry(String verb, RuntimeException failure, Runnable again) {
-        if (!failing) {
-            log.warn("Failed to {} {}; retrying every {}", verb, registration, RegistrationRules.RETRY_DELAY, failure);
-            failing = true;
-        }
+        failures.failed(
+                "Failed to {} {}; retrying every {}", verb, registration, RegistrationRules.RETRY_DELAY, failure);
         Mono.delay(RegistrationRules.RETRY_DELAY, Pool.elastic()).subscribe(tick -> again.run());
     }
 

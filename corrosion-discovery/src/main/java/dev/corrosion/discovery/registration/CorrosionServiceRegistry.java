@@ -2,33 +2,31 @@ package dev.corrosion.discovery.registration;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
-import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.ServiceStatus;
 import dev.corrosion.discovery.catalog.LiveCatalog;
-import dev.corrosion.discovery.registration.CatalogWriter.DeregistrationResult;
-import java.time.Clock;
+import dev.corrosion.discovery.registration.ApplicationRows.DeregistrationResult;
+import dev.corrosion.discovery.registration.WantedInstance.Phase;
+import dev.corrosion.discovery.writer.Reconciler;
+import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import reactor.core.Disposable;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Sinks;
+import reactor.core.Disposables;
 
 /**
  * {@link ServiceRegistry} that writes to the replicated table {@code services}. An operation returns when the node has
@@ -45,35 +43,34 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionServiceRegistry.class);
 
-    private static final HealthReport RETIRED =
-            new HealthReport(ServiceStatus.DOWN, "stopped or not ready for traffic");
+    /**
+     * Pause between restorations, for each further instance. Every registration triggers one, which blocks registrations
+     * while it reads all rows. Without the pause, many registrations would take quadratic time.
+     */
+    private static final Duration PAUSE_FOR_INSTANCE = Duration.ofMillis(4);
+
+    private static final Duration RESUBSCRIBE_DELAY = Duration.ofMillis(500);
 
     private static final Duration LOOKUP_PATIENCE = Duration.ofSeconds(1);
 
     /** At the start of a context, the catalogue may still be subscribing. */
     private static final Duration LOOKUP_PATIENCE_AT_START = Duration.ofSeconds(5);
 
-    private final CatalogWriter writer;
+    private final ApplicationRows rows;
+    private final Reconciler<String> reconciler;
 
     private final String nodeShortId;
     private final CurrentHost host;
-    private final Map<String, Entry> registered = new HashMap<>();
 
-    /** IDs of instances that are deregistered temporarily; the status set for them is kept. */
-    private final Set<String> temporarilyDeregistered = new HashSet<>();
+    /** Instances by ID. Guarded by this, which is never held during a call of the node. */
+    private final Map<String, WantedInstance> instances = new LinkedHashMap<>();
 
-    private final Map<String, ServiceStatus> overrides = new HashMap<>();
+    /** Subscription to the changes of the rows; null while the registry is closed. Guarded by this. */
+    private Disposable.@Nullable Swap watch;
 
-    /** Registrations removed when the application stopped, to be registered again if it is restarted. */
-    private final Map<String, CorrosionRegistration> suspended = new LinkedHashMap<>();
+    /** {@link System#nanoTime} before which no restoration begins. */
+    private volatile long pausedUntil = System.nanoTime();
 
-    /** IDs of instances that were deregistered while no agent answered. */
-    private final Set<String> removedLater = new HashSet<>();
-
-    /** Emits the ID of an instance whose status could not be written. */
-    private final Sinks.Many<String> unwritten = Sinks.many().multicast().directBestEffort();
-
-    private @Nullable Disposable restorer;
     private volatile @Nullable LiveCatalog catalog;
 
     /** Creates the registry and deletes the rows of an earlier run of this node. */
@@ -90,12 +87,14 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     @Internal
     public CorrosionServiceRegistry(Corrosion corrosion, Machine machine, Supplier<String> hostSearch) {
         this.host = new CurrentHost(machine.host(), hostSearch);
-        this.writer = new CatalogWriter(corrosion, machine, host, Clock.systemUTC());
+        this.rows = new ApplicationRows(corrosion, machine, host, this::registered);
+        this.reconciler = new Reconciler<>(
+                "registrations of this application", Pool.elastic(), (ids, all, requested) -> restoreRows());
         this.nodeShortId = corrosion instanceof CorrosionClient client
                 ? new ActorId(client.id()).shortId()
                 : corrosion.actorId().shortId();
-        writer.deleteOutdatedRows();
-        restorer = RegistrationRestorer.start(this);
+        rows.deleteOutdatedRows();
+        open();
     }
 
     /** Returns the current host of this machine. For the auto-configuration; not part of the API. */
@@ -144,19 +143,59 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         register(registration, health).ifPresent(write -> awaitLookups(registration, write, LOOKUP_PATIENCE_AT_START));
     }
 
-    synchronized Optional<WriteResult> register(CorrosionRegistration registration, HealthReport health) {
+    Optional<WriteResult> register(CorrosionRegistration registration, HealthReport health) {
         String id = registration.getInstanceId();
-        HealthReport effectiveReport = effectiveReport(registration, health);
-        Optional<WriteResult> written = writer.put(registration, effectiveReport);
-        registered.put(id, new Entry(registration, health, effectiveReport));
-        temporarilyDeregistered.remove(id);
-        suspended.remove(id);
-        removedLater.remove(id);
-        if (restorer == null) {
-            restorer = RegistrationRestorer.start(this);
+        WantedInstance before;
+        WantedInstance now;
+        synchronized (this) {
+            before = instances.get(id);
+            now = new WantedInstance(registration, Phase.REGISTERED, health, before == null ? null : before.override());
+            instances.put(id, now);
         }
-        log.info("Registered {} as {}", registration, effectiveReport.status());
-        return written;
+        try {
+            Optional<WriteResult> written = rows.publish(id);
+            open();
+            log.info("Registered {} as {}", registration, now.report().status());
+            return written;
+        } catch (RuntimeException e) {
+            synchronized (this) {
+                instances.computeIfPresent(id, (key, current) -> current.isRegistered() ? before : current);
+            }
+            rows.abandon(List.of(id)); // the write may have been committed nevertheless
+            restoreLater();
+            throw e;
+        }
+    }
+
+    private synchronized Optional<WantedInstance> registered(String id) {
+        return Optional.ofNullable(instances.get(id)).filter(WantedInstance::isRegistered);
+    }
+
+    private synchronized List<CorrosionRegistration> registrations(Phase phase) {
+        return instances.values().stream()
+                .filter(instance -> instance.phase() == phase)
+                .map(WantedInstance::registration)
+                .toList();
+    }
+
+    /** Changes an instance, and returns what it was before; null if it is unknown. */
+    private synchronized @Nullable WantedInstance change(String id, UnaryOperator<WantedInstance> change) {
+        WantedInstance before = instances.get(id);
+        return before == null ? null : instances.put(id, change.apply(before));
+    }
+
+    /** Moves those of the instances that are in one phase to another, and returns them. */
+    private synchronized List<CorrosionRegistration> move(
+            List<CorrosionRegistration> registrations, Phase from, Phase to) {
+        List<CorrosionRegistration> moved = new ArrayList<>();
+        for (CorrosionRegistration registration : registrations) {
+            WantedInstance instance = instances.get(registration.getInstanceId());
+            if (instance != null && instance.phase() == from) {
+                instances.put(registration.getInstanceId(), instance.withPhase(to));
+                moved.add(registration);
+            }
+        }
+        return moved;
     }
 
     /**
@@ -164,19 +203,20 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
      * Its status stays. For the auto-configuration; not part of the API.
      */
     @Internal
-    public synchronized void describe(CorrosionRegistration registration, CorrosionRegistration as) {
+    public void describe(CorrosionRegistration registration, CorrosionRegistration as) {
         registration.describeAs(as);
-        Entry entry = registered.get(registration.getInstanceId());
+        publishEventually(registration.getInstanceId());
+    }
+
+    /** For changes whose caller cannot handle a failure. The reconciler then retries, and reports if it fails too. */
+    private void publishEventually(String id) {
         try {
-            if (entry != null && writer.isConnected()) { // else it is written after the next connection
-                writer.put(entry.registration(), entry.written());
+            if (rows.isConnected()) { // else the row is written after the next connection
+                rows.publish(id);
             }
-        } catch (CorrosionException e) {
-            log.warn("Failed to publish the new properties of {}; retrying in the background", registration, e);
-            if (restorer != null) {
-                restorer.dispose();
-                restorer = RegistrationRestorer.start(this); // begins with a pass, and repeats it until it succeeds
-            }
+        } catch (RuntimeException e) {
+            log.debug("Failed to write the row of {}", id, e);
+            restoreLater();
         }
     }
 
@@ -191,9 +231,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     }
 
     private synchronized void forget(String id) {
-        temporarilyDeregistered.remove(id);
-        suspended.remove(id);
-        overrides.remove(id);
+        instances.computeIfPresent(id, (key, instance) -> instance.isRegistered() ? instance : null);
     }
 
     /**
@@ -212,99 +250,28 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
             boolean keepRows,
             Duration timeout,
             Consumer<WriteResult> written) {
-        Map<String, Entry> removed = removeEntries(registrations);
-        if (removed.isEmpty()) {
-            return DeregistrationResult.NO_MEMBERS;
-        }
-        List<String> ids = List.copyOf(removed.keySet());
-        if (!writer.isConnected()) {
-            removeLater(ids);
-            return DeregistrationResult.NOT_REQUESTED;
-        }
+        List<CorrosionRegistration> removed = move(registrations, Phase.REGISTERED, Phase.WITHDRAWN);
+        List<String> ids =
+                removed.stream().map(CorrosionRegistration::getInstanceId).toList();
         try {
-            DeregistrationResult result =
-                    keepRows ? writer.deactivate(ids, RETIRED, timeout) : writer.remove(ids, timeout, written);
-            if (!keepRows) {
-                release(ids);
-            }
-            log.info("Deregistered {}", ids);
-            return result;
+            return ids.isEmpty() ? DeregistrationResult.NO_MEMBERS : rows.remove(ids, keepRows, timeout, written);
         } catch (RuntimeException e) {
-            if (!writer.isConnected()) {
-                removeLater(ids);
-                return DeregistrationResult.NOT_REQUESTED;
-            }
-            if (writer.leaveCluster()) {
-                log.warn(
-                        "Failed to deregister {}, so the node has left the cluster, which takes them out as well: {}",
-                        ids,
-                        e.getMessage());
-                return DeregistrationResult.NOT_REQUESTED;
-            }
-            restoreEntries(removed);
+            move(removed, Phase.WITHDRAWN, Phase.REGISTERED); // so that a later call can retry
             throw e;
         }
     }
 
-    private synchronized void release(List<String> ids) {
-        ids.stream().filter(id -> !registered.containsKey(id)).forEach(writer::release);
-    }
-
-    private synchronized void removeLater(List<String> ids) {
-        removedLater.addAll(ids);
-        log.info(
-                "No agent answers, so {} cannot be deregistered now. The agent does so once it runs again, even if this"
-                        + " application has stopped",
-                ids);
-    }
-
     /** Deregisters all remaining instances when the application stops, until {@link #resume}. */
     DeregistrationResult suspend(boolean keepRows, Duration timeout) {
-        List<CorrosionRegistration> remaining = registrations();
+        List<CorrosionRegistration> remaining = registrations(Phase.REGISTERED);
         DeregistrationResult result = deregisterAll(remaining, keepRows, timeout);
-        addSuspended(remaining);
+        move(remaining, Phase.WITHDRAWN, Phase.SUSPENDED);
         return result;
-    }
-
-    private synchronized void addSuspended(List<CorrosionRegistration> remaining) {
-        remaining.forEach(registration -> suspended.put(registration.getInstanceId(), registration));
     }
 
     /** Registers the instances removed by {@link #suspend}, except those deregistered since. */
     void resume() {
-        Map<CorrosionRegistration, WriteResult> written = new HashMap<>();
-        synchronized (this) {
-            for (CorrosionRegistration registration : List.copyOf(suspended.values())) {
-                register(registration, HealthReport.UP).ifPresent(write -> written.put(registration, write));
-            }
-        }
-        written.forEach((registration, write) -> awaitLookups(registration, write, LOOKUP_PATIENCE_AT_START));
-    }
-
-    private synchronized List<CorrosionRegistration> registrations() {
-        List<CorrosionRegistration> all = new ArrayList<>();
-        registered.values().forEach(entry -> all.add(entry.registration()));
-        return all;
-    }
-
-    /** Removes the entries, so that the rows are not written again unless the instances are registered again. */
-    private synchronized Map<String, Entry> removeEntries(List<CorrosionRegistration> registrations) {
-        Map<String, Entry> removed = new LinkedHashMap<>();
-        for (CorrosionRegistration registration : registrations) {
-            String id = registration.getInstanceId();
-            Entry entry = registered.remove(id);
-            if (entry != null) {
-                removed.put(id, entry);
-                temporarilyDeregistered.add(id);
-            }
-        }
-        return removed;
-    }
-
-    /** Restores the entries after a failure, so that a later call can retry. */
-    private synchronized void restoreEntries(Map<String, Entry> removed) {
-        removed.forEach(registered::putIfAbsent);
-        temporarilyDeregistered.removeAll(removed.keySet());
+        registrations(Phase.SUSPENDED).forEach(registration -> registerAtStart(registration, HealthReport.UP));
     }
 
     /** Deregisters all instances. Failures are logged. Further calls have no effect. */
@@ -323,13 +290,36 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     }
 
     private synchronized List<CorrosionRegistration> prepareClose() {
-        if (restorer != null) {
-            restorer.dispose();
-            restorer = null;
+        if (watch != null) {
+            watch.dispose();
+            watch = null;
         }
-        temporarilyDeregistered.clear();
-        suspended.clear();
-        return registrations();
+        reconciler.stop();
+        instances.values().removeIf(instance -> !instance.isRegistered());
+        return registrations(Phase.REGISTERED);
+    }
+
+    /** Starts to restore the rows, unless the registry does so already. */
+    private void open() {
+        Disposable.Swap subscription = Disposables.swap();
+        synchronized (this) {
+            if (watch != null) {
+                return;
+            }
+            watch = subscription;
+            reconciler.resume();
+        }
+        subscription.update(reconciler.watch(rows::changes, RESUBSCRIBE_DELAY, change -> restoreLater()));
+    }
+
+    private void restoreLater() {
+        reconciler.compareLater(null, Duration.ofNanos(Math.max(0, pausedUntil - System.nanoTime())));
+    }
+
+    void restoreRows() {
+        int others = Math.max(0, registrations(Phase.REGISTERED).size() - 1);
+        pausedUntil = System.nanoTime() + others * PAUSE_FOR_INSTANCE.toNanos();
+        rows.restore();
     }
 
     /**
@@ -345,37 +335,31 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
      */
     @Override
     public void setStatus(CorrosionRegistration registration, String status) {
-        override(registration, status).ifPresent(write -> awaitLookups(registration, write, LOOKUP_PATIENCE));
-    }
 
-    private synchronized Optional<WriteResult> override(CorrosionRegistration registration, String status) {
         ServiceStatus wanted = CANCEL_OVERRIDE.equalsIgnoreCase(status) ? null : ServiceStatus.parse(status);
         String id = registration.getInstanceId();
-        Entry entry = registered.get(id);
-        if (entry == null && !temporarilyDeregistered.contains(id)) {
+        WantedInstance before = change(id, instance -> instance.withOverride(wanted));
+        if (before == null) {
             throw new IllegalStateException("Instance " + id + " is not registered, so its status cannot be set");
         }
-        ServiceStatus before = wanted == null ? overrides.remove(id) : overrides.put(id, wanted);
         try {
-            return entry == null ? Optional.empty() : write(id, entry);
+            if (!before.report().equals(before.withOverride(wanted).report()) || isUnpublished(id)) {
+                rows.publish(id).ifPresent(write -> awaitLookups(registration, write, LOOKUP_PATIENCE));
+            }
         } catch (RuntimeException e) {
-            Optional<String> problem = writer.isConnected() ? writer.writeProblem() : Optional.empty();
-            if (problem.isPresent()) {
-                log.warn(
-                        "Callers do not see the status {} of {} until the node can write again. To take the instance out now, stop"
-                                + " the application. Cause: {}",
-                        status,
-                        id,
-                        problem.get());
-                unwritten.tryEmitNext(id);
-                return Optional.empty();
+            Optional<String> problem = rows.isConnected() ? rows.writeProblem() : Optional.empty();
+            if (problem.isEmpty()) {
+                change(id, instance -> instance.withOverride(before.override()));
+                throw e;
             }
-            if (before == null) {
-                overrides.remove(id);
-            } else {
-                overrides.put(id, before);
-            }
-            throw e;
+            log.warn(
+                    "Callers do not see the status {} of {} until the node can write again. To take the instance out now, stop"
+                            + " the application. Cause: {}",
+                    status,
+                    id,
+                    problem.get());
+        } finally {
+            restoreLater();
         }
     }
 
@@ -383,38 +367,18 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
      * Updates the health of an instance, and its row if the effective status changes. Has no effect if it is not
      * registered.
      */
-    synchronized void health(CorrosionRegistration registration, HealthReport health) {
+    void health(CorrosionRegistration registration, HealthReport health) {
         String id = registration.getInstanceId();
-        Entry entry = registered.get(id);
-        if (entry != null) {
-            Entry now = new Entry(entry.registration(), health, entry.written());
-            registered.put(id, now);
-            if (writer.isConnected()) { // else it is written after the next connection
-                write(id, now);
-            }
+        WantedInstance before = change(id, instance -> instance.withHealth(health));
+        if (before != null && !before.report().equals(before.withHealth(health).report())) {
+            publishEventually(id);
         }
     }
 
-    private Optional<WriteResult> write(String id, Entry entry) {
-        HealthReport effectiveReport = effectiveReport(entry.registration(), entry.health());
-        if (effectiveReport.equals(entry.written())) {
-            return Optional.empty();
-        }
-        Optional<WriteResult> written = writer.put(entry.registration(), effectiveReport);
-        registered.put(id, new Entry(entry.registration(), entry.health(), effectiveReport));
-        log.info("Status of {} changed to {} {}", id, effectiveReport.status(), effectiveReport.detail());
-        return written;
-    }
-
-    private HealthReport effectiveReport(CorrosionRegistration registration, HealthReport health) {
-        ServiceStatus set = overrides.get(registration.getInstanceId());
-        if (set == null && registration.getInitialStatus() != ServiceStatus.UP) {
-            return new HealthReport(registration.getInitialStatus(), "initial status");
-        }
-        if (set == null || (set == ServiceStatus.UP && health.status() == ServiceStatus.DOWN)) {
-            return health;
-        }
-        return new HealthReport(set, set == ServiceStatus.UP ? "" : "set by an operator");
+    private boolean isUnpublished(String id) {
+        return registered(id)
+                .filter(instance -> !instance.report().equals(rows.published(id)))
+                .isPresent();
     }
 
     /**
@@ -426,84 +390,20 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     }) // the interface leaves the return type to the implementation
     public synchronized <T> T getStatus(CorrosionRegistration registration) {
         String id = registration.getInstanceId();
-        Entry entry = registered.get(id);
-        ServiceStatus set = overrides.get(id);
+        WantedInstance instance = instances.get(id);
+        HealthReport published = instance != null && instance.isRegistered() ? rows.published(id) : null;
+        ServiceStatus set = instance == null ? null : instance.override();
         Map<String, String> status = new LinkedHashMap<>();
-        status.put(
-                "status", entry == null ? "UNKNOWN" : entry.written().status().name());
+        status.put("status", published == null ? "UNKNOWN" : published.status().name());
         status.put("overriddenStatus", set == null ? "UNKNOWN" : set.name());
-        status.put("detail", entry == null ? "not registered" : detail(entry));
+        status.put("detail", instance == null || published == null ? "not registered" : detail(instance, published));
         return (T) status;
     }
 
-    private String detail(Entry entry) {
-        ServiceStatus wanted =
-                effectiveReport(entry.registration(), entry.health()).status();
-        return wanted == entry.written().status()
-                ? entry.written().detail()
-                : wanted + " is not published yet, because the node cannot write; it is retried";
+    private static String detail(WantedInstance instance, HealthReport published) {
+        ServiceStatus wanted = instance.report().status();
+        return wanted == published.status()
+                ? published.detail()
+                : wanted + " is not published yet, because the node cannot write now; it is retried";
     }
-
-    /**
-     * Writes the rows of registered instances that are missing or different. Other nodes delete the rows of
-     * a node that was absent for long; this restores them when a partition ends. Rows of an earlier run of the node
-     * count as missing, so that manual registrations survive a restart of the context. Does nothing if a later run of
-     * this node exists, whose rows take precedence.
-     */
-    synchronized void restoreRows() {
-        try {
-            if (writer.isConnected()) {
-                writeDifferences();
-            }
-        } catch (RuntimeException e) {
-            if (writer.isConnected() && !writer.isNodeStopped()) {
-                throw e;
-            }
-            log.debug("The registrations are checked when the node runs or an agent answers again", e);
-        }
-    }
-
-    /** Must not wait for an agent, since the shutdown needs the lock. */
-    private void writeDifferences() {
-        if (!removedLater.isEmpty()) {
-            writer.remove(List.copyOf(removedLater), Duration.ZERO, written -> {});
-            release(List.copyOf(removedLater));
-            removedLater.clear();
-        }
-        long started = writer.nodeStarted();
-        host.refresh();
-        CatalogWriter.MachineRowState machineRow = writer.machineRowState(started);
-        if (machineRow == CatalogWriter.MachineRowState.NEWER) {
-            log.debug("Not restoring rows: another process with the identity of this node was started later");
-            return;
-        }
-        if (machineRow == CatalogWriter.MachineRowState.OUTDATED) {
-            writer.deleteOutdatedRows();
-        }
-        registered.replaceAll((id, entry) -> {
-            HealthReport report = effectiveReport(entry.registration(), entry.health());
-            if (writer.restore(entry.registration(), report, started)) {
-                log.info("Registered {} again: its row was missing or outdated", entry.registration());
-            }
-            return new Entry(entry.registration(), entry.health(), report);
-        });
-    }
-
-    /** Returns the number of registered instances. */
-    synchronized int size() {
-        return registered.size();
-    }
-
-    /** Emits whenever {@link #restoreRows} may have rows to write. */
-    Flux<?> rowChanges() {
-        return Flux.merge(unwritten.asFlux(), writer.changes());
-    }
-
-    /**
-     * A registered instance.
-     *
-     * @param health health reported by the application
-     * @param written status in the table
-     */
-    private record Entry(CorrosionRegistration registration, HealthReport health, HealthReport written) {}
 }

@@ -2,6 +2,7 @@ package dev.corrosion.discovery.registration;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.internal.FailureLog;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.function.Supplier;
@@ -15,7 +16,7 @@ final class CurrentHost implements Supplier<String> {
 
     private final Supplier<String> search;
     private volatile String host;
-    private boolean failing;
+    private final FailureLog failures = new FailureLog(log);
 
     CurrentHost(String initialHost, Supplier<String> search) {
         this.host = initialHost;
@@ -43,15 +44,12 @@ final class CurrentHost implements Supplier<String> {
                 log.info("The host of this application has changed from {} to {}", host, found);
             }
             host = found;
-            failing = false;
+            failures.succeeded();
         } catch (IllegalArgumentException e) {
-            if (!failing) {
-                log.warn(
-                        "This application stays registered at {}, where callers may not reach it: {}",
-                        host,
-                        e.getMessage());
-            }
-            failing = true;
+            failures.failed(
+                    "This application stays registered at {}, where callers may not reach it: {}",
+                    host,
+                    e.getMessage());
         }
     }
 

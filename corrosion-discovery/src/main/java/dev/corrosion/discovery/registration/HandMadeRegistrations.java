@@ -53,7 +53,8 @@ public final class HandMadeRegistrations implements SmartLifecycle {
         running = false;
         long startNanos = System.nanoTime();
         try {
-            CatalogWriter.DeregistrationResult result = registry.suspend(!rules.deregister(), rules.deregisterDelay());
+            ApplicationRows.DeregistrationResult result =
+                    registry.suspend(!rules.deregister(), rules.deregisterDelay());
             return rules.remainingDelay(result, Duration.ofNanos(System.nanoTime() - startNanos));
         } catch (RuntimeException e) {
             log.warn("Failed to deregister the remaining instances; retrying when the registry is closed", e);

@@ -53,8 +53,7 @@ final class HealthMonitor {
      *
      * @param interval time between the end of a check and the next one
      * @param timeout maximum duration of a check
-     * @param listener receives every report, even if unchanged; if it throws an exception, it is called again after the
-     *     next check
+     * @param listener receives every report, even if unchanged
      */
     HealthMonitor(ApplicationHealth health, Duration interval, Duration timeout, Consumer<HealthReport> listener) {
         this.health = health;
@@ -122,7 +121,7 @@ final class HealthMonitor {
 
         private final Object checkLock = new Object();
         private final Object reportLock = new Object();
-        private volatile boolean listenerFailing;
+
         private HealthReport reported = HealthReport.UP;
 
         /** Result of the last check that returned one. */
@@ -138,7 +137,7 @@ final class HealthMonitor {
 
         /** Repeats {@link #reportOverdue} while it may have something to report, so that an idle application is not woken. */
         private void watch() {
-            boolean needed = checkStarted.get() != 0 || !live || listenerFailing;
+            boolean needed = checkStarted.get() != 0 || !live;
             if (needed && !ended && watching.compareAndSet(false, true)) {
                 Runnable look = () -> {
                     try {
@@ -206,7 +205,7 @@ final class HealthMonitor {
                 long started = checkStarted.get();
                 if (started != 0 && System.nanoTime() - started >= timeout.toNanos()) {
                     notifyListener(timedOut());
-                } else if (!live || listenerFailing) {
+                } else if (!live) {
                     notifyListener(reported);
                 }
             }
@@ -241,19 +240,7 @@ final class HealthMonitor {
                                         + " set corrosion.discovery.health.group to a group without it");
             }
             reported = report;
-            try {
-                listener.accept(report);
-                if (listenerFailing) {
-                    log.info("The status of this instance is written to the catalogue again");
-                }
-                listenerFailing = false;
-            } catch (RuntimeException e) {
-                if (!listenerFailing) {
-                    log.warn("Failed to write the status of this instance; retrying in the background", e);
-                }
-                listenerFailing = true;
-                watch();
-            }
+            listener.accept(report);
         }
 
         private HealthReport checkAndWait() {

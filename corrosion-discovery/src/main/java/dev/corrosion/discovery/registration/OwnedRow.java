@@ -7,17 +7,17 @@ import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.catalog.InstanceKey;
-import java.util.ArrayList;
+import dev.corrosion.discovery.writer.CatalogWrite;
+import dev.corrosion.discovery.writer.Table;
+import dev.corrosion.discovery.writer.WantedRow;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +40,8 @@ final class OwnedRow {
      * An attempt fails only if another process writes the same row during that attempt, so a few attempts are enough.
      */
     private static final int ATTEMPTS = 3;
+
+    private static final String OWN_ROWS = "(instance_id <> ? OR registered_at = ?) AND instance_id IN ";
 
     private final String instanceId;
     private volatile long registeredAt;
@@ -75,19 +77,19 @@ final class OwnedRow {
             Row row = rows.get(key);
             List<String> obsolete =
                     formerKeys.stream().filter(rows::containsKey).toList();
-            if (row != null && obsolete.isEmpty() && matches(row, columns, columns.keySet().stream())) {
+            WantedRow wanted = wanted(columns, now);
+            if (obsolete.isEmpty() && wanted.matches(row)) {
                 return Optional.empty();
             }
             if (!permitted.getAsBoolean()) {
                 return Optional.empty();
             }
             if (corrosion instanceof CorrosionClient client) {
-                client.onDisconnect(instanceId, deletion());
+                delete(new CatalogWrite()).commitOnDisconnect(client, instanceId);
             }
-            boolean first = sent.isEmpty();
             sent = columns;
-            Statement upsert = upsert(columns, now, !first);
-            WriteResult result = corrosion.write(upsert, deletion(obsolete));
+            WriteResult result =
+                    delete(new CatalogWrite().put(wanted), obsolete).commit(corrosion);
             if (result.rowsAffectedBy().get(0) > 0) {
                 formerKeys.removeAll(obsolete);
                 return Optional.of(result);
@@ -113,11 +115,7 @@ final class OwnedRow {
     }
 
     private boolean hasSentAddress(Row row) {
-        return matches(row, sent, Stream.of("node_id", "host", "port"));
-    }
-
-    private static boolean matches(Row row, Map<String, Object> columns, Stream<String> names) {
-        return names.allMatch(name -> Objects.equals(row.get(name), columns.get(name)));
+        return Stream.of("node_id", "host", "port").allMatch(name -> Objects.equals(row.get(name), sent.get(name)));
     }
 
     private void move(@Nullable Row left) {
@@ -148,48 +146,38 @@ final class OwnedRow {
         return rows;
     }
 
-    private Statement upsert(Map<String, Object> columns, long now, boolean mayExist) {
-        Map<String, Object> all = new LinkedHashMap<>(columns);
-        all.put("registered_at", registeredAt);
-        all.put("updated_at", now);
-        String update = all.keySet().stream()
-                .map(name -> name + " = excluded." + name)
-                .collect(Collectors.joining(", ", "UPDATE SET ", ""));
-        if (key.equals(instanceId)) {
-            update = mayExist ? update + " WHERE services.registered_at = excluded.registered_at" : "NOTHING";
-        }
-        all.put("instance_id", key);
-        return Statement.of(
-                "INSERT INTO services (" + String.join(", ", all.keySet()) + ") VALUES " + list(all.size())
-                        + " ON CONFLICT (instance_id) DO " + update,
-                all.values().toArray());
+    private WantedRow wanted(Map<String, Object> columns, long now) {
+        WantedRow row = WantedRow.service(key)
+                .setAll(columns)
+                .setOnWrite("registered_at", registeredAt)
+                .setOnWrite("updated_at", now);
+        // Another process may have taken the plain instance ID since the row was read.
+        return key.equals(instanceId)
+                ? row.updateOnlyIf(sent.isEmpty() ? "FALSE" : "services.registered_at = excluded.registered_at")
+                : row;
     }
 
-    /** Returns the statement that deletes the rows of this instance, and no row of another process. */
-    Statement deletion() {
-        return deletion(keys());
+    /** Deletes the rows of this instance, and no row of another process. */
+    CatalogWrite delete(CatalogWrite write) {
+        return delete(write, keys());
     }
 
-    private Statement deletion(List<String> keys) {
-        return onOwnRows("DELETE FROM services", List.of(), keys);
+    private CatalogWrite delete(CatalogWrite write, List<String> keys) {
+        return write.delete(Table.SERVICES, OWN_ROWS + list(keys.size()), ownRows(keys));
     }
 
-    /** Returns the statement that sets the status of the rows of this instance. */
-    Statement statusUpdate(HealthReport report, long now) {
-        return onOwnRows(
-                "UPDATE services SET status = ?, status_detail = ?, updated_at = ?",
-                List.of(report.status().name(), report.detail(), now),
-                keys());
+    /** Sets the status of the rows of this instance. */
+    void setStatus(CatalogWrite write, HealthReport report, long now) {
+        List<String> keys = keys();
+        Map<String, Object> columns =
+                Map.of("status", report.status().name(), "status_detail", report.detail(), "updated_at", now);
+        write.update(Table.SERVICES, columns, OWN_ROWS + list(keys.size()), ownRows(keys));
     }
 
-    private Statement onOwnRows(String sql, List<Object> parameters, List<String> keys) {
-        List<Object> all = new ArrayList<>(parameters);
-        all.add(instanceId);
-        all.add(registeredAt);
-        all.addAll(keys);
-        return Statement.of(
-                sql + " WHERE (instance_id <> ? OR registered_at = ?) AND instance_id IN " + list(keys.size()),
-                all.toArray());
+    /** Returns the parameters of {@link #OWN_ROWS}. */
+    private Object[] ownRows(List<String> keys) {
+        return Stream.<Object>concat(Stream.of(instanceId, registeredAt), keys.stream())
+                .toArray();
     }
 
     private static String list(int parameters) {

@@ -1,7 +1,7 @@
 package dev.corrosion.discovery.registration;
 
 import dev.corrosion.Internal;
-import dev.corrosion.discovery.registration.CatalogWriter.DeregistrationResult;
+import dev.corrosion.discovery.registration.ApplicationRows.DeregistrationResult;
 import java.time.Duration;
 
 /**

@@ -11,26 +11,25 @@ import dev.corrosion.client.traffic.Target.Instance;
 import dev.corrosion.client.traffic.TrafficRule;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.catalog.Columns;
+import dev.corrosion.discovery.writer.CatalogWrite;
+import dev.corrosion.discovery.writer.Reconciler;
+import dev.corrosion.discovery.writer.WantedRow;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.NodeLifecycle;
 import dev.corrosion.sql.MemberQueries;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
-import reactor.util.retry.Retry;
 
 /**
  * Gives each instance that a traffic rule names a row in {@code checks}, critical if the rule drains. Lookups read only these rows, so a
@@ -47,16 +46,6 @@ public final class TrafficRuleWriter implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final long MILLIS_PER_MEMBER = 20;
 
-    private static final String PUT = """
-            INSERT INTO checks (instance_id, check_id, node_id, kind, status, output, definition, updated_at)
-            VALUES (?, ?, ?, 'rule', ?, ?, json_object('share', ?, 'target', ?), unixepoch() * 1000)
-            ON CONFLICT DO UPDATE SET node_id = excluded.node_id,
-                status = excluded.status, output = excluded.output, definition = excluded.definition, updated_at = excluded.updated_at""";
-
-    private static final String DELETE = "DELETE FROM checks WHERE instance_id = ? AND check_id = ?";
-
-    private static final Logger log = LoggerFactory.getLogger(TrafficRuleWriter.class);
-
     /** The reason for a comparison. */
     private enum Cause {
         OWN_RULE,
@@ -65,29 +54,37 @@ public final class TrafficRuleWriter implements AutoCloseable {
     }
 
     private final Corrosion corrosion;
-    private final Scheduler scheduler = Pool.scheduler("corrosion-traffic-rules", 1);
-    private final Set<Cause> scheduled = ConcurrentHashMap.newKeySet();
+    private final Reconciler<Cause> own;
+
+    /** Has its own queue, since a change of this node must not shorten the delay of a repair. */
+    private final Reconciler<Cause> repairs;
+
     private final Disposable.Swap instanceUpdates = Disposables.swap();
     private final Disposable.Composite tasks = Disposables.composite(instanceUpdates);
 
     /**
-     * Least delay of a repair. It is 20 times the duration of the last comparison, so that a large catalogue does not
-     * keep a core busy.
+     * Delay of the next repair. Apart from its random part, it is 20 times the duration of the last comparison, so that a
+     * large catalogue does not keep a core busy.
      */
-    private volatile long pauseMillis;
+    private volatile Duration repairDelay = Duration.ofMillis(MILLIS_PER_MEMBER);
 
-    private volatile int members = 1;
+    /** Used by the scheduler only, like the field below. */
+    private int members = 1;
 
-    /** Used by the scheduler only. */
     private boolean watching;
-
-    private boolean failing;
 
     /** Starts to follow the rules. Does not take ownership of {@code corrosion}. */
     public TrafficRuleWriter(Corrosion corrosion) {
         this.corrosion = corrosion;
-        tasks.add(updates(TrafficRule.TABLE)
-                .subscribe(update -> changed(isOwn(update) ? Cause.OWN_RULE : Cause.OWN_INSTANCES)));
+        Scheduler scheduler = Pool.scheduler("corrosion-traffic-rules", 1);
+        this.own = new Reconciler<>(
+                "traffic rules",
+                scheduler,
+                (causes, all, requested) ->
+                        run(causes.contains(Cause.OWN_RULE) ? Cause.OWN_RULE : Cause.OWN_INSTANCES));
+        this.repairs = new Reconciler<>(
+                "traffic rules of other nodes", scheduler, (causes, all, requested) -> run(Cause.REPAIR));
+        tasks.add(follow(TrafficRule.TABLE, update -> changed(isOwn(update) ? Cause.OWN_RULE : Cause.OWN_INSTANCES)));
         tasks.add(
                 Flux.interval(Duration.ZERO, INTERVAL, Pool.elastic()).subscribe(tick -> changed(Cause.OWN_INSTANCES)));
     }
@@ -95,12 +92,12 @@ public final class TrafficRuleWriter implements AutoCloseable {
     @Override
     public void close() {
         tasks.dispose();
+        own.stop();
+        repairs.stop();
     }
 
-    private Flux<TableUpdate> updates(String table) {
-        return Flux.defer(() -> corrosion.updates(table))
-                .repeatWhen(ends -> ends.delayElements(RETRY_DELAY))
-                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY_DELAY));
+    private Disposable follow(String table, Consumer<TableUpdate> handler) {
+        return own.watch(() -> corrosion.updates(table), RETRY_DELAY, handler);
     }
 
     private boolean isOwn(TableUpdate update) {
@@ -109,33 +106,23 @@ public final class TrafficRuleWriter implements AutoCloseable {
 
     private void changed(Cause cause) {
         if (cause != Cause.REPAIR) {
-            schedule(cause, 0);
+            own.compareLater(cause, Duration.ZERO);
         }
-        long jitter = ThreadLocalRandom.current().nextLong(MILLIS_PER_MEMBER * members);
-        schedule(Cause.REPAIR, Math.min(pauseMillis, INTERVAL.toMillis()) + MILLIS_PER_MEMBER + jitter);
-    }
-
-    private void schedule(Cause cause, long millis) {
-        if (!tasks.isDisposed() && scheduled.add(cause)) {
-            scheduler.schedule(() -> run(cause), millis, TimeUnit.MILLISECONDS);
-        }
+        repairs.compareLater(Cause.REPAIR, repairDelay);
     }
 
     private void run(Cause cause) {
-        scheduled.remove(cause);
         try {
             // A node that lags would undo the effect of rules that it has not received.
-            if (!tasks.isDisposed()
-                    && (cause != Cause.REPAIR || corrosion.syncState().hasCaughtUp())) {
+            if (cause != Cause.REPAIR || corrosion.syncState().hasCaughtUp()) {
                 compare(cause);
             }
-            failing = false;
         } catch (RuntimeException e) {
-            if (!failing && watching && !tasks.isDisposed() && !NodeLifecycle.isStopped(corrosion)) {
-                log.warn("Failed to apply the traffic rules to the table checks; retrying every {}", RETRY_DELAY, e);
+            if (watching && !NodeLifecycle.isStopped(corrosion)) {
+                throw e;
             }
-            failing = true;
-            schedule(cause, RETRY_DELAY.toMillis());
+            // No rule is known to be affected, so the retry needs no warning.
+            (cause == Cause.REPAIR ? repairs : own).compareLater(cause, RETRY_DELAY);
         }
     }
 
@@ -147,21 +134,23 @@ public final class TrafficRuleWriter implements AutoCloseable {
         corrosion
                 .query(Statement.of("SELECT * FROM checks WHERE check_id = ?", CHECK))
                 .forEach(row -> rows.put(Columns.text(row, "instance_id"), row));
-        List<Statement> statements = new ArrayList<>();
+        CatalogWrite write = new CatalogWrite();
         if (!rules.isEmpty()) {
-            put(rules, rows, cause, statements);
+            put(rules, rows, cause, write);
         }
         if (cause != Cause.OWN_INSTANCES) {
-            rows.values().forEach(row -> statements.add(Statement.of(DELETE, row.get("instance_id"), CHECK)));
+            rows.values().forEach(write::deleteCheck);
         }
-        pauseMillis = 20 * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-        if (!statements.isEmpty()) {
-            corrosion.write(statements.toArray(Statement[]::new));
+        if (cause == Cause.REPAIR) {
+            long pause = Math.min(20 * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start), INTERVAL.toMillis());
+            long jitter = ThreadLocalRandom.current().nextLong(MILLIS_PER_MEMBER * members);
+            repairDelay = Duration.ofMillis(pause + MILLIS_PER_MEMBER + jitter);
         }
+        write.commit(corrosion);
     }
 
-    /** Adds the statements that write missing and outdated rows, and leaves in {@code rows} those that no rule needs. */
-    private void put(List<TrafficRule> rules, Map<String, Row> rows, Cause cause, List<Statement> statements) {
+    /** Writes missing and outdated rows, and leaves in {@code rows} those that no rule needs. */
+    private void put(List<TrafficRule> rules, Map<String, Row> rows, Cause cause, CatalogWrite write) {
         String self = corrosion.actorId().toString();
         Set<String> present = corrosion.query(MemberQueries.STATES).stream()
                 .filter(member -> "ALIVE".equals(member.get("state")) || "SUSPECT".equals(member.get("state")))
@@ -180,21 +169,28 @@ public final class TrafficRuleWriter implements AutoCloseable {
                 continue;
             }
             Row row = rows.remove(instance.key());
-            String status = rule.share() == 0 ? "CRITICAL" : "PASSING";
-            boolean right = row != null
-                    && status.equals(row.get("status"))
-                    && rule.sentence().equals(row.get("output"))
-                    && (self.equals(row.get("node_id")) || present.contains(Columns.text(row, "node_id")));
+
             boolean mayWrite = self.equals(instance.row().get("node_id"))
                     || (cause != Cause.OWN_INSTANCES
                             && !CatalogTables.API.equals(instance.row().get("source")));
-            if (!right && mayWrite) {
-                String named = rule.target().toString();
-                statements.add(
-                        Statement.of(PUT, instance.key(), CHECK, self, status, rule.sentence(), rule.share(), named));
+            if (mayWrite) {
+                boolean hasWriter = row != null && present.contains(Columns.text(row, "node_id"));
+                WantedRow check = check(instance, rule);
+                write.reconcile(hasWriter ? check.setOnWrite("node_id", self) : check.set("node_id", self), row);
             }
         }
         rows.keySet().removeAll(absent);
+    }
+
+    /** SQLite formats the definition: lookups group instances by this text, so all versions must write the same. */
+    private static WantedRow check(Instance instance, TrafficRule rule) {
+        String target = rule.target().toString();
+        return WantedRow.check(instance.key(), CHECK)
+                .set("status", rule.share() == 0 ? "CRITICAL" : "PASSING")
+                .set("output", rule.sentence())
+                .setOnInsert("kind", "rule")
+                .setOnWrite("definition", Statement.of("json_object('share', ?, 'target', ?)", rule.share(), target))
+                .setOnWrite("updated_at", Statement.of("unixepoch() * 1000"));
     }
 
     /**
@@ -204,12 +200,17 @@ public final class TrafficRuleWriter implements AutoCloseable {
     private void watch(boolean wanted) {
         if (wanted != watching) {
             watching = wanted;
-            Flux<Cause> services =
-                    updates("services").map(update -> isOwn(update) ? Cause.OWN_INSTANCES : Cause.REPAIR);
-            Flux<Cause> checks = updates("checks")
-                    .filter(update -> update.key().contains(CHECK))
-                    .map(update -> Cause.REPAIR);
-            instanceUpdates.update(wanted ? Flux.merge(services, checks).subscribe(this::changed) : null);
+            instanceUpdates.update(wanted ? followInstances() : null);
         }
+    }
+
+    private Disposable followInstances() {
+        return Disposables.composite(
+                follow("services", update -> changed(isOwn(update) ? Cause.OWN_INSTANCES : Cause.REPAIR)),
+                follow("checks", update -> {
+                    if (update.key().contains(CHECK)) {
+                        changed(Cause.REPAIR);
+                    }
+                }));
     }
 }

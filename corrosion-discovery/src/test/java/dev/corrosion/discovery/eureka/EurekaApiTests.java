@@ -14,6 +14,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.ServiceRows;
 import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.spring.LiveStreams;
 import java.io.ByteArrayInputStream;
 import java.net.DatagramSocket;
@@ -225,12 +226,15 @@ class EurekaApiTests {
     void doesNotBringBackInstanceThatOthersHaveTakenOutDuringSuspension() {
         agent.register("orders", "dead", Map.of());
         agent.suspend(Duration.ofSeconds(100));
-        agent.node.write(InstanceRows.expire(
+        CatalogWrite write = new CatalogWrite();
+        InstanceRows.expire(
+                write,
                 InstanceRows.key(
                         "default",
                         new Instance.Name("orders", "dead"),
                         agent.node.actorId().toString()),
-                false));
+                false);
+        write.commit(agent.node);
 
         agent.pass(Duration.ofSeconds(2));
 

@@ -7,8 +7,10 @@ import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.Mockito.mock;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.WriteResult;
 import dev.corrosion.discovery.FakeCluster;
 import dev.corrosion.discovery.ServiceStatus;
 import java.sql.SQLException;
@@ -16,7 +18,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -199,6 +206,70 @@ class CorrosionServiceRegistryTests extends ServiceRegistryContract<CorrosionReg
         assertThat(status()).isEqualTo("UP ");
     }
 
+    /** Replaces the registry with one whose writes pass through the action that is set at that time. */
+    private AtomicReference<UnaryOperator<Supplier<WriteResult>>> interceptWrites() {
+        AtomicReference<UnaryOperator<Supplier<WriteResult>>> around = new AtomicReference<>(write -> write);
+        registry.close();
+        registry = Registrations.registry(mock(
+                Corrosion.class,
+                call -> call.getMethod().getName().equals("write")
+                        ? around.get()
+                                .apply(() -> node.write((Statement[]) call.getRawArguments()[0]))
+                                .get()
+                        : delegatesTo(node).answer(call)));
+        return around;
+    }
+
+    @Test
+    void retriesAHealthThatCouldNotBeWritten() {
+        var around = interceptWrites();
+        registry.register(registration("orders", 1));
+        AtomicInteger attempts = new AtomicInteger();
+        around.set(write -> {
+            if (attempts.incrementAndGet() < 4) {
+                throw new CorrosionException("the disk is full");
+            }
+            return write;
+        });
+
+        registry.health(registration("orders", 1), UNHEALTHY);
+
+        await().until(() -> "DOWN db DOWN".equals(status()));
+    }
+
+    @Test
+    void answersForTheStatusWhileAWriteWaits() {
+        var around = interceptWrites();
+        CorrosionRegistration registration = registration("orders", 1);
+        registry.register(registration);
+        CompletableFuture<Map<String, String>> meanwhile = new CompletableFuture<>();
+        around.set(write -> {
+            meanwhile
+                    .completeAsync(() -> registry.getStatus(registration))
+                    .orTimeout(1, TimeUnit.MINUTES)
+                    .join();
+            return write;
+        });
+
+        registry.setStatus(registration, "OUT_OF_SERVICE");
+
+        assertThat(meanwhile.join()).containsEntry("status", "UP").containsEntry("overriddenStatus", "OUT_OF_SERVICE");
+    }
+
+    @Test
+    void leavesNoRowIfTheAnswerToARegistrationIsLost() {
+        var around = interceptWrites();
+        around.set(write -> () -> {
+            assertThat(write.get()).isNotNull();
+            throw new CorrosionException("timed out");
+        });
+
+        assertThatThrownBy(() -> registry.register(registration("orders", 1))).hasMessage("timed out");
+        around.set(write -> write);
+
+        await().until(() -> status() == null);
+    }
+
     @Test
     void statusOverrideLastsUntilCancelled() {
         CorrosionRegistration registration = registration("orders", 1);
@@ -267,7 +338,8 @@ class CorrosionServiceRegistryTests extends ServiceRegistryContract<CorrosionReg
         cluster.write(Statement.of("DELETE FROM services"), Statement.of("DELETE FROM machines"));
 
         await().untilAsserted(() -> assertThat(selectablePorts("orders")).containsExactly(1));
-        assertThat(queryText("SELECT count(*) FROM machines")).isEqualTo("1");
+        // A restoration that was running during the deletion leaves the machine to the next one.
+        await().until(() -> "1".equals(queryText("SELECT count(*) FROM machines")));
     }
 
     /** Also covers a node that was started before its network was available and had a loopback address. */

@@ -16,13 +16,13 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
-import dev.corrosion.discovery.registration.CatalogWriter.DeregistrationResult;
+import dev.corrosion.discovery.registration.ApplicationRows.DeregistrationResult;
 import java.net.InetSocketAddress;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,17 +57,20 @@ class DeregistrationAcknowledgementTests {
         when(status.actorId()).thenReturn(ID);
         when(status.startedAt()).thenReturn(Instant.EPOCH);
         when(corrosion.write(any(Statement[].class))).thenReturn(new WriteResult(ID, 1, List.of(1L)));
-        CatalogWriter writer =
-                new CatalogWriter(corrosion, Registrations.machine(), () -> "127.0.0.1", Clock.systemUTC());
+        ApplicationRows rows = new ApplicationRows(
+                corrosion,
+                Registrations.machine(),
+                new CurrentHost("127.0.0.1", () -> "127.0.0.1"),
+                id -> Optional.of(new WantedInstance(
+                        CorrosionRegistration.builder("orders", "n", "127.0.0.1")
+                                .instanceId(id)
+                                .build(),
+                        WantedInstance.Phase.REGISTERED,
+                        HealthReport.UP,
+                        null)));
         List<String> ids = List.of("a", "b");
-        for (String id : ids) {
-            writer.put(
-                    CorrosionRegistration.builder("orders", "n", "127.0.0.1")
-                            .instanceId(id)
-                            .build(),
-                    HealthReport.UP);
-        }
-        return writer.remove(ids, DELAY, written -> {});
+        ids.forEach(rows::publish);
+        return rows.remove(ids, false, DELAY, written -> {});
     }
 
     private void mockAcknowledgement(boolean sufficient) {

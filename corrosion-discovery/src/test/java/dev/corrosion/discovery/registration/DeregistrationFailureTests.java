@@ -39,6 +39,7 @@ class DeregistrationFailureTests {
     void shutdownContinuesAndRetriesIfDeregistrationFails() {
         when(corrosion.actorId()).thenReturn(ID);
         when(corrosion.status()).thenReturn(status());
+        when(corrosion.members()).thenReturn(Flux.never());
         when(corrosion.live(any())).thenReturn(Flux.never());
         when(corrosion.write(any(Statement[].class))).thenReturn(new WriteResult(ID, 1, List.of(1L)));
         context.refresh();

@@ -64,21 +64,6 @@ class HealthMonitorTests {
     }
 
     @Test
-    void repeatsAReportUntilTheListenerTakesIt() {
-        follower = new HealthMonitor(() -> health, NEVER, NEVER, report -> {
-            reports.add(report);
-            if (reports.size() < 3) {
-                throw new IllegalStateException("the disk is full");
-            }
-        });
-        follower.start();
-
-        follower.requestCheck();
-
-        await().until(() -> reports.size() == 3);
-    }
-
-    @Test
     void runsChecksPeriodically() {
         startMonitor(() -> health, Duration.ofMillis(50), NEVER);
         assertThat(follower.check()).isEqualTo(HealthReport.UP);

@@ -1,0 +1,52 @@
+package dev.corrosion.discovery.registration;
+
+import dev.corrosion.discovery.ServiceStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the application wants for one of its instances.
+ *
+ * @param health health reported by the application
+ * @param override status that an operator has set
+ */
+record WantedInstance(
+        CorrosionRegistration registration,
+        Phase phase,
+        HealthReport health,
+        @Nullable ServiceStatus override) {
+
+    enum Phase {
+        REGISTERED,
+        /** Deregistered while the application refuses traffic. The status that was set is kept. */
+        WITHDRAWN,
+        /** Withdrawn when the application stopped, and registered again if it is restarted. */
+        SUSPENDED
+    }
+
+    boolean isRegistered() {
+        return phase == Phase.REGISTERED;
+    }
+
+    WantedInstance withPhase(Phase now) {
+        return new WantedInstance(registration, now, health, override);
+    }
+
+    WantedInstance withHealth(HealthReport now) {
+        return new WantedInstance(registration, phase, now, override);
+    }
+
+    WantedInstance withOverride(@Nullable ServiceStatus now) {
+        return new WantedInstance(registration, phase, health, now);
+    }
+
+    /** Returns the status that callers should see. */
+    HealthReport report() {
+        if (override == null && registration.getInitialStatus() != ServiceStatus.UP) {
+            return new HealthReport(registration.getInitialStatus(), "initial status");
+        }
+        if (override == null || (override == ServiceStatus.UP && health.status() == ServiceStatus.DOWN)) {
+            return health;
+        }
+        return new HealthReport(override, override == ServiceStatus.UP ? "" : "set by an operator");
+    }
+}
