@@ -1,9 +1,9 @@
 package dev.corrosion.crdt;
 
-import dev.corrosion.sql.TableColumn;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.TableColumn;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -27,9 +27,12 @@ public final class TableReader {
     private TableReader() {}
 
     /** A column as declared, with the properties that also depend on the options of its table. */
-public record Column(TableColumn declared, String affinity, boolean mayBeRowid) {
+    public record Column(TableColumn declared, String affinity, boolean mayBeRowid) {
 
-public String name() {return declared.name();}}
+        public String name() {
+            return declared.name();
+        }
+    }
 
     /**
      * Reads the current structure of a table. New columns get a number; the numbers of dropped columns are removed, and
@@ -107,23 +110,27 @@ public String name() {return declared.name();}}
                 + " ORDER BY t.name, c.cid";
         PlainSql.Action add = rows -> {
             TableColumn column = TableColumn.of(rows);
-String affinity = Affinity.of(column.type(), rows.getBoolean("strict")).name();
-boolean mayBeRowid = !rows.getBoolean("wr") && column.type().equalsIgnoreCase("INTEGER");
-columns.computeIfAbsent(rows.getString("tbl"), name -> new ArrayList<>()).add(new Column(column, affinity, mayBeRowid));};
+            String affinity =
+                    Affinity.of(column.type(), rows.getBoolean("strict")).name();
+            boolean mayBeRowid = !rows.getBoolean("wr") && column.type().equalsIgnoreCase("INTEGER");
+            columns.computeIfAbsent(rows.getString("tbl"), name -> new ArrayList<>())
+                    .add(new Column(column, affinity, mayBeRowid));
+        };
         PlainSql.forEach(connection, select, add, table);
         return columns;
     }
 
     /** Returns the numbers that the columns of a table have been given, by name. */
-public static Map<String, Integer> knownNumbers(Connection connection, long table) throws SQLException {
-Map<String, Integer> known = new HashMap<>();
+    public static Map<String, Integer> knownNumbers(Connection connection, long table) throws SQLException {
+        Map<String, Integer> known = new HashMap<>();
         String select = "SELECT name, id FROM __corrosion_column WHERE tbl = ? AND name IS NOT NULL";
         PlainSql.forEach(connection, select, row -> known.put(row.getString(1), row.getInt(2)), table);
-return known;}
+        return known;
+    }
 
-private static List<Integer> numbers(Connection connection, long table, List<String> columns) throws SQLException {
-Map<String, Integer> known = knownNumbers(connection, table);
-int next = (int) PlainSql.number(connection, "SELECT max(id) + 1 FROM __corrosion_column WHERE tbl = ?", table);
+    private static List<Integer> numbers(Connection connection, long table, List<String> columns) throws SQLException {
+        Map<String, Integer> known = knownNumbers(connection, table);
+        int next = (int) PlainSql.number(connection, "SELECT max(id) + 1 FROM __corrosion_column WHERE tbl = ?", table);
         List<Integer> ids = new ArrayList<>();
         for (String column : columns) {
             Integer id = known.remove(column);

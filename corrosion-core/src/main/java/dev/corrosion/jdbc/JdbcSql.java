@@ -1,8 +1,8 @@
 package dev.corrosion.jdbc;
 
-import dev.corrosion.sql.Nesting;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.sql.MultipleStatementsException;
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SingleStatement;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.StatementRules;
@@ -107,8 +107,13 @@ record JdbcSql(String text, boolean writes, boolean inserts) {
         if (!tokens.get(0).is("WITH")) {
             return upper(tokens.get(0));
         }
-        int verb = Nesting.find(tokens, 1, i -> tokens.get(i - 1).is(")") && !tokens.get(i).is("AS") && !tokens.get(i).is(","));
-return verb < tokens.size() ? upper(tokens.get(verb)) : "WITH";
+        int verb = Nesting.find(
+                tokens,
+                1,
+                i -> tokens.get(i - 1).is(")")
+                        && !tokens.get(i).is("AS")
+                        && !tokens.get(i).is(","));
+        return verb < tokens.size() ? upper(tokens.get(verb)) : "WITH";
     }
 
     private static String upper(SqlToken token) {

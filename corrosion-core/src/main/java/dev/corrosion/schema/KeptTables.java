@@ -1,6 +1,5 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.TableColumn;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.replica.SchemaChanges;
@@ -10,6 +9,7 @@ import dev.corrosion.schema.PresentSchema.Item;
 import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TableColumn;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -69,8 +69,7 @@ public final class KeptTables {
         replication.begin(connection);
         for (String table : replicated) {
             if (present.table(table).filter(Item::isKept).isPresent()
-                    || TableColumns.read(connection, table).columns().stream()
-                            .anyMatch(TableColumn::isRequired)) {
+                    || TableColumns.read(connection, table).columns().stream().anyMatch(TableColumn::isRequired)) {
                 replication.parked().parkAll(table);
                 replication.drop(connection, table);
                 PlainSql.execute(connection, "DROP TABLE " + quote(table));

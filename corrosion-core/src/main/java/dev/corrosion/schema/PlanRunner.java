@@ -1,6 +1,5 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.TableColumn;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.SchemaPlan.AddColumn;
@@ -18,6 +17,7 @@ import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.sql.TableColumn;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

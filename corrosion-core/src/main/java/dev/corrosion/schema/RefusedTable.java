@@ -1,9 +1,9 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.Nesting;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.schema.TableBody.Definition;
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.store.sqlite.SqlErrors;

@@ -1,14 +1,14 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.TableColumn;
-import dev.corrosion.sql.Nesting;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.Change;
 import dev.corrosion.internal.ReservedTables;
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.TableColumn;
 import dev.corrosion.sql.UnicodeText;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
@@ -227,7 +227,6 @@ final class ReplicationRules {
                 .toList();
     }
 
-
     /** @param expression expression with its parentheses */
     private void checkCheck(SqlToken at, List<SqlToken> expression) {
         List<TableColumn> used = table.columns().columns().stream()
@@ -237,7 +236,8 @@ final class ReplicationRules {
             refuse(
                     at,
                     "a CHECK over several columns ("
-                            + String.join(", ", used.stream().map(TableColumn::name).toList())
+                            + String.join(
+                                    ", ", used.stream().map(TableColumn::name).toList())
                             + ") cannot hold: each node may change one of them, and the merge"
                             + " has both changes. Remove it, and check it when you write");
         }
@@ -250,9 +250,7 @@ final class ReplicationRules {
     }
 
     private void checkDefault(SqlToken at, TableColumn column, List<SqlToken> expression) {
-        String check = SqlToken.span(table.statement()
-                .source()
-                .sql(), expression);
+        String check = SqlToken.span(table.statement().source().sql(), expression);
         String value = column.defaultValue() == null ? "NULL" : column.defaultValue();
         try (Statement statement = scratch.createStatement();
                 ResultSet row = statement.executeQuery("SELECT NOT " + check + " FROM (SELECT " + value + " AS "

@@ -1,6 +1,5 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.TableColumn;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.SchemaException;
@@ -25,6 +24,7 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.TableColumn;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -263,7 +263,8 @@ final class SchemaPlanner {
         }
     }
 
-    private void addRequired(Table table, List<TableColumn> required, TableDifference difference, boolean changesValues) {
+    private void addRequired(
+            Table table, List<TableColumn> required, TableDifference difference, boolean changesValues) {
         List<String> reasons = new ArrayList<>();
         required.forEach(column -> reasons.add("the column " + column.name() + " is new and required"));
         difference.changes().forEach(change -> reasons.add(change.what()));

@@ -1,12 +1,12 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.TableColumn;
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.TableColumn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,6 @@ package dev.corrosion.schema;
 import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -53,10 +52,11 @@ record TableBody(List<Definition> definitions, String options) {
 
     /** @param tokens tokens of the whole statement */
     static TableBody of(List<SqlToken> tokens) {
-int open = Nesting.find(tokens, 0, "(");
-List<Definition> definitions = Nesting.items(tokens, open).stream().map(Definition::new).toList();
-int options = Math.min(Nesting.closing(tokens, open) + 1, tokens.size());
-return new TableBody(definitions, normalize(tokens.subList(options, tokens.size())));
+        int open = Nesting.find(tokens, 0, "(");
+        List<Definition> definitions =
+                Nesting.items(tokens, open).stream().map(Definition::new).toList();
+        int options = Math.min(Nesting.closing(tokens, open) + 1, tokens.size());
+        return new TableBody(definitions, normalize(tokens.subList(options, tokens.size())));
     }
 
     static String normalize(List<SqlToken> tokens) {

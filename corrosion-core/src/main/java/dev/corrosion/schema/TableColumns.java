@@ -1,22 +1,17 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.TableColumn;
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TableColumn;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Columns of a table as SQLite interprets them. */
 record TableColumns(List<TableColumn> columns) {
 
     static TableColumns read(Connection connection, String table) throws SQLException {
-return new TableColumns(TableColumn.read(connection, table));
+        return new TableColumns(TableColumn.read(connection, table));
     }
 
     Optional<TableColumn> find(String name) {
@@ -27,6 +22,6 @@ return new TableColumns(TableColumn.read(connection, table));
 
     /** Returns the columns of the primary key, in its order. */
     List<TableColumn> key() {
-return TableColumn.primaryKey(columns);
+        return TableColumn.primaryKey(columns);
     }
 }

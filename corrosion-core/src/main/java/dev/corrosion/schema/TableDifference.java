@@ -1,14 +1,14 @@
 package dev.corrosion.schema;
 
-import java.util.Locale;
-import java.util.Objects;
-import dev.corrosion.sql.TableColumn;
 import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.schema.TableBody.Definition;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.TableColumn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -111,17 +111,27 @@ record TableDifference(List<TableColumn> added, List<TableColumn> lost, List<Cha
     }
 
     /** Returns a description of a change that is not possible, or null. */
-private static @Nullable String difference(TableColumn now, TableColumn before) {
-if (!now.type().equalsIgnoreCase(before.type())) {return "type " + describeType(now) + " instead of " + describeType(before);}
-if (now.notNull() != before.notNull()) {return now.notNull() ? "NOT NULL" : "no NOT NULL";}
-if (!Objects.equals(now.defaultValue(), before.defaultValue())) {return "DEFAULT " + now.defaultValue() + " instead of " + before.defaultValue();}
-if (now.generated() != before.generated()) {return now.generated() ? "a generated value" : "a value of its own";}
-return now.stored() == before.stored() ? null : now.stored() ? "a STORED value" : "a VIRTUAL value";
-}
+    private static @Nullable String difference(TableColumn now, TableColumn before) {
+        if (!now.type().equalsIgnoreCase(before.type())) {
+            return "type " + describeType(now) + " instead of " + describeType(before);
+        }
+        if (now.notNull() != before.notNull()) {
+            return now.notNull() ? "NOT NULL" : "no NOT NULL";
+        }
+        if (!Objects.equals(now.defaultValue(), before.defaultValue())) {
+            return "DEFAULT " + now.defaultValue() + " instead of " + before.defaultValue();
+        }
+        if (now.generated() != before.generated()) {
+            return now.generated() ? "a generated value" : "a value of its own";
+        }
+        return now.stored() == before.stored() ? null : now.stored() ? "a STORED value" : "a VIRTUAL value";
+    }
 
-private static String describeType(TableColumn column) {return column.type().isEmpty() ? "(none)" : column.type().toUpperCase(Locale.ROOT);}
+    private static String describeType(TableColumn column) {
+        return column.type().isEmpty() ? "(none)" : column.type().toUpperCase(Locale.ROOT);
+    }
 
-/** Collations, checks and generated values appear only in the text. */
+    /** Collations, checks and generated values appear only in the text. */
     private static void addChangedText(
             Table declared, TableColumns present, TableBody presentBody, Set<String> changed, List<Change> changes) {
         Set<String> before = normal(presentBody);
@@ -139,7 +149,8 @@ private static String describeType(TableColumn column) {return column.type().isE
     }
 
     /** A constraint of a lost column goes with it. */
-    private static void addTextOfOld(Table declared, TableBody presentBody, List<TableColumn> lost, List<Change> changes) {
+    private static void addTextOfOld(
+            Table declared, TableBody presentBody, List<TableColumn> lost, List<Change> changes) {
         Set<String> after = normal(declared.body());
         for (Definition definition : presentBody.definitions()) {
             if (definition.isConstraint()

@@ -1,6 +1,5 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.TableColumn;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.SchemaPlan.RebuildTable;
@@ -10,6 +9,7 @@ import dev.corrosion.schema.PresentSchema.Item;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.TableColumn;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.SQLException;
 import java.util.ArrayList;

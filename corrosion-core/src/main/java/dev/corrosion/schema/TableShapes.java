@@ -1,15 +1,15 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.TableColumn;
-import dev.corrosion.sql.Nesting;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.replica.TableRoles;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.protocol.TableShape.Column;
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.TableColumn;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -87,9 +87,10 @@ final class TableShapes {
         List<SqlToken> tokens = column.tokens();
         String collation = "";
         int at = Nesting.find(tokens, 0, "COLLATE");
-while (at + 1 < tokens.size()) { // the last one counts
-collation = tokens.get(at + 1).name().replace("'", "").toUpperCase(Locale.ROOT);
-at = Nesting.find(tokens, at + 1, "COLLATE");}
+        while (at + 1 < tokens.size()) { // the last one counts
+            collation = tokens.get(at + 1).name().replace("'", "").toUpperCase(Locale.ROOT);
+            at = Nesting.find(tokens, at + 1, "COLLATE");
+        }
         return collation.equals("BINARY") ? "" : collation;
     }
 

@@ -1,11 +1,11 @@
 package dev.corrosion.schema;
 
-import dev.corrosion.sql.TableColumn;
-import dev.corrosion.sql.Nesting;
 import static dev.corrosion.sql.SqlNames.quote;
 
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.TableColumn;
 import java.util.List;
 
 /**
@@ -65,9 +65,14 @@ record UserTrigger(String sql, List<SqlToken> tokens, int event, int on) {
 
     /** Returns the index of BEGIN, which may also be the name of the table, after ON, or of a column, after a dot. */
     private int begin() {
-int begin = Nesting.find(tokens, on + 2, i -> tokens.get(i).is("BEGIN") && !tokens.get(i - 1).is("."));
-if (begin == tokens.size()) {throw new IllegalStateException("a trigger without BEGIN: " + sql);}
-return begin;
+        int begin = Nesting.find(
+                tokens,
+                on + 2,
+                i -> tokens.get(i).is("BEGIN") && !tokens.get(i - 1).is("."));
+        if (begin == tokens.size()) {
+            throw new IllegalStateException("a trigger without BEGIN: " + sql);
+        }
+        return begin;
     }
 
     /** Returns a statement that makes SQLite compile the trigger without executing anything. */

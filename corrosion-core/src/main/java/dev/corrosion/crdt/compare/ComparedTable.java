@@ -15,7 +15,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +69,11 @@ public final class ComparedTable {
         for (TableReader.Column column : declared) {
             Integer number = ids.get(column.name());
             if (column.declared().key() == 0 && number != null) {
-                String text = column.name() + '\0' + column.affinity() + '\0' + column.declared().defaultValue();
+                String text = column.name()
+                        + '\0'
+                        + column.affinity()
+                        + '\0'
+                        + column.declared().defaultValue();
                 columns.add(new Column(column.name(), number, hash(text), column));
             }
         }
@@ -78,8 +81,6 @@ public final class ComparedTable {
         List<String> names = key.stream().map(TableReader.Column::name).toList();
         return new ComparedTable(id, name, names, hash(keyText.toString()), columns, false);
     }
-
-
 
     private static long hash(String text) {
         return Fingerprint.of(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)))

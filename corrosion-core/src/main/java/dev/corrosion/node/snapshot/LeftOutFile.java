@@ -1,6 +1,5 @@
 package dev.corrosion.node.snapshot;
 
-import dev.corrosion.sql.TableColumn;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
@@ -11,6 +10,7 @@ import dev.corrosion.internal.FileMode;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.TableColumn;
 import dev.corrosion.store.sqlite.DatabaseBackup;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.io.IOException;
@@ -111,10 +111,13 @@ final class LeftOutFile implements AutoCloseable {
         Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         List<String> definitions = new ArrayList<>();
         for (TableColumn column : TableColumn.read(source, table.name())) {
-if (!column.generated()) {
-String value = column.defaultValue();
-names.add(column.name());
-definitions.add(SqlNames.quote(column.name()) + (value == null ? "" : " DEFAULT " + defaultValue(value)));}}
+            if (!column.generated()) {
+                String value = column.defaultValue();
+                names.add(column.name());
+                definitions.add(
+                        SqlNames.quote(column.name()) + (value == null ? "" : " DEFAULT " + defaultValue(value)));
+            }
+        }
         out.update("CREATE TABLE " + SqlNames.quote(table.name()) + " (" + String.join(", ", definitions) + ")");
         return names;
     }

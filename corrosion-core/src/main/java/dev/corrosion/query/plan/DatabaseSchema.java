@@ -1,13 +1,12 @@
 package dev.corrosion.query.plan;
 
-import dev.corrosion.sql.TableColumn;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TableColumn;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +22,6 @@ public final class DatabaseSchema {
 
     /** The schema table itself, whose root is always the first page. */
     static final String SCHEMA_TABLE = "sqlite_schema";
-
 
     private final long version;
     private final boolean utf8;
@@ -115,15 +113,17 @@ public final class DatabaseSchema {
     }
 
     private static Table table(Connection connection, String name, boolean strict) throws SQLException {
-List<TableColumn> declared = TableColumn.read(connection, name);
-List<Column> columns = new ArrayList<>();
-for (TableColumn column : declared) {
-boolean hidden = column.kind() == TableColumn.Kind.HIDDEN;
-columns.add(new Column(column.name(), Affinity.of(column.type(), strict), hidden, column.generated()));}
-return new Table(name, List.copyOf(columns), key(connection, name, TableColumn.primaryKey(declared)));
+        List<TableColumn> declared = TableColumn.read(connection, name);
+        List<Column> columns = new ArrayList<>();
+        for (TableColumn column : declared) {
+            boolean hidden = column.kind() == TableColumn.Kind.HIDDEN;
+            columns.add(new Column(column.name(), Affinity.of(column.type(), strict), hidden, column.generated()));
+        }
+        return new Table(name, List.copyOf(columns), key(connection, name, TableColumn.primaryKey(declared)));
     }
 
-    private static List<KeyColumn> key(Connection connection, String table, List<TableColumn> parts) throws SQLException {
+    private static List<KeyColumn> key(Connection connection, String table, List<TableColumn> parts)
+            throws SQLException {
         if (parts.isEmpty()) {
             return List.of();
         }

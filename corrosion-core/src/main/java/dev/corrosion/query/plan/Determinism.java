@@ -1,8 +1,8 @@
 package dev.corrosion.query.plan;
 
-import dev.corrosion.sql.Nesting;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.query.plan.Program.Instruction;
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlToken.Kind;
@@ -106,7 +106,6 @@ final class Determinism {
             }
         }
     }
-
 
     private CorrosionException refuse(String function) {
         String why =

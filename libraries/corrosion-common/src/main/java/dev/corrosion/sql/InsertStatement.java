@@ -121,12 +121,13 @@ public final class InsertStatement {
         return PlainSql.number(connection, "SELECT " + condition) != 0;
     }
 
-
     private static int end(List<SqlToken> tokens, int from) {
-return Nesting.find(tokens, from, i -> {
-SqlToken token = tokens.get(i);
-boolean conflict = token.is("ON") && i + 1 < tokens.size() && tokens.get(i + 1).is("CONFLICT");
-return conflict || token.is("RETURNING") || token.kind() == SqlToken.Kind.SEMICOLON;});
+        return Nesting.find(tokens, from, i -> {
+            SqlToken token = tokens.get(i);
+            boolean conflict =
+                    token.is("ON") && i + 1 < tokens.size() && tokens.get(i + 1).is("CONFLICT");
+            return conflict || token.is("RETURNING") || token.kind() == SqlToken.Kind.SEMICOLON;
+        });
     }
 
     private static List<Column> columns(Connection connection, String table) throws SQLException {
@@ -203,25 +204,26 @@ return conflict || token.is("RETURNING") || token.kind() == SqlToken.Kind.SEMICO
      * @param position position of the id in each row, or -1 to append it
      */
     private String values(int position) {
-StringBuilder text = new StringBuilder();
-int copied = tokens.get(source).start();
-int open = Nesting.find(tokens, source, "(");
-int close;
-while ((close = Nesting.closing(tokens, open)) < end) {
-if (position < 0) {
-text.append(sql, copied, tokens.get(close).start()).append(", " + NEW_ID);
-copied = tokens.get(close).start();
-} else {
-List<List<SqlToken>> row = Nesting.items(tokens, open);
-List<SqlToken> id = position < row.size() ? row.get(position) : List.of();
-boolean literal = id.size() == 1 && id.get(0).kind() == SqlToken.Kind.NUMBER;
-if (!id.isEmpty() && !literal) {
-text.append(sql, copied, id.get(0).start());
-text.append("coalesce(").append(SqlToken.span(sql, id)).append(", " + NEW_ID + ")");
-copied = id.get(id.size() - 1).end();
-}}
-open = Nesting.find(tokens, close + 1, "(");
-}
-return text.append(sql, copied, tokens.get(end - 1).end()).toString();
+        StringBuilder text = new StringBuilder();
+        int copied = tokens.get(source).start();
+        int open = Nesting.find(tokens, source, "(");
+        int close;
+        while ((close = Nesting.closing(tokens, open)) < end) {
+            if (position < 0) {
+                text.append(sql, copied, tokens.get(close).start()).append(", " + NEW_ID);
+                copied = tokens.get(close).start();
+            } else {
+                List<List<SqlToken>> row = Nesting.items(tokens, open);
+                List<SqlToken> id = position < row.size() ? row.get(position) : List.of();
+                boolean literal = id.size() == 1 && id.get(0).kind() == SqlToken.Kind.NUMBER;
+                if (!id.isEmpty() && !literal) {
+                    text.append(sql, copied, id.get(0).start());
+                    text.append("coalesce(").append(SqlToken.span(sql, id)).append(", " + NEW_ID + ")");
+                    copied = id.get(id.size() - 1).end();
+                }
+            }
+            open = Nesting.find(tokens, close + 1, "(");
+        }
+        return text.append(sql, copied, tokens.get(end - 1).end()).toString();
     }
 }

@@ -1,6 +1,7 @@
 package dev.corrosion.sql;
 
 import java.util.List;
+
 /**
  * Token of a SQL text.
  *
@@ -47,6 +48,8 @@ public record SqlToken(Kind kind, String text, int start) {
     }
 
     /** Returns the SQL from the first to the last of these tokens, as it is written. */
-public static String span(String sql, List<SqlToken> tokens) {
-return sql.substring(tokens.get(0).start(), tokens.get(tokens.size() - 1).end());}
+    public static String span(String sql, List<SqlToken> tokens) {
+        return sql.substring(
+                tokens.get(0).start(), tokens.get(tokens.size() - 1).end());
+    }
 }
