@@ -9,6 +9,7 @@ import dev.corrosion.delivery.CorrosionDeliveryNode;
 import dev.corrosion.delivery.DeliveryOptions;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.delivery.QueryKey;
+import dev.corrosion.internal.BackOff;
 import dev.corrosion.spring.CorrosionTemplate;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.corrosion.spring.listener;
 
 import dev.corrosion.SubscriptionOptions.Position;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.internal.Quietly;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -73,13 +74,7 @@ final class PositionFile {
     }
 
     void close() {
-        try {
-            if (open != null) {
-                open.close();
-            }
-        } catch (IOException e) {
-            log.debug("Failed to close {}", file, e);
-        }
+        Quietly.close(open);
         open = null;
     }
 }

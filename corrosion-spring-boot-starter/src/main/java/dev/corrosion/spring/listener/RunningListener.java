@@ -12,6 +12,8 @@ import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionOptions.Position;
+import dev.corrosion.internal.BackOff;
+import dev.corrosion.internal.FailureLog;
 import dev.corrosion.spring.Change;
 import dev.corrosion.spring.RowMapper;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -44,8 +47,8 @@ final class RunningListener<T> implements Running {
     private final RowMapper<T> mapper;
     private final Scheduler workers;
     private final BackOff backOff;
-    private final FailureLog failures;
-    private final FailureLog unsaved;
+    private final FailureLog failures = new FailureLog(log, Level.ERROR);
+    private final FailureLog unsaved = new FailureLog(log, Level.ERROR);
     private final Sinks.Empty<Void> stop = Sinks.empty();
     private final Sinks.Empty<Void> stopped = Sinks.empty();
     private final @Nullable PositionFile file;
@@ -71,8 +74,6 @@ final class RunningListener<T> implements Running {
         this.mapper = mapper;
         this.workers = workers;
         this.backOff = backOff;
-        this.failures = new FailureLog(log, method);
-        this.unsaved = new FailureLog(log, method);
         this.file = file;
     }
 
@@ -123,7 +124,7 @@ final class RunningListener<T> implements Running {
             return Mono.empty();
         }
         return Mono.defer(() -> method.call(rows.stream().map(mapper::map).toList()))
-                .doOnSuccess(done -> failures.succeeded())
+                .doOnSuccess(done -> succeeded(failures))
                 .subscribeOn(workers)
                 .thenReturn(true);
     }
@@ -153,9 +154,9 @@ final class RunningListener<T> implements Running {
         }
         try {
             file.write(next);
-            unsaved.succeeded();
+            succeeded(unsaved);
         } catch (IOException e) {
-            unsaved.failed("to store its position, without which a restart repeats changes", e);
+            failed(unsaved, "to store its position, without which a restart repeats changes", e);
         }
     }
 
@@ -173,9 +174,9 @@ final class RunningListener<T> implements Running {
 
     private Mono<Boolean> call(Supplier<Change<T>> change, long rowId) {
         return Mono.defer(() -> method.call(change.get()))
-                .doOnSuccess(done -> failures.succeeded())
+                .doOnSuccess(done -> succeeded(failures))
                 .subscribeOn(workers)
-                .retryWhen(withDelay(retry -> failures.failed("to handle a change of row " + rowId, retry.failure())))
+                .retryWhen(withDelay(retry -> failed(failures, "to handle a change of row " + rowId, retry.failure())))
                 .thenReturn(true);
     }
 
@@ -188,7 +189,7 @@ final class RunningListener<T> implements Running {
                     method,
                     retry.failure());
         } else {
-            failures.failed("to handle the result of its query", retry.failure());
+            failed(failures, "to handle the result of its query", retry.failure());
         }
     }
 
@@ -202,5 +203,15 @@ final class RunningListener<T> implements Running {
                             stop.asMono().thenReturn(false));
                 })
                 .takeWhile(again -> again));
+    }
+
+    /** @param task what the listener failed to do, as an infinitive */
+    private void failed(FailureLog attempts, String task, Throwable failure) {
+        attempts.failedBecause(
+                failure.toString(), "Listener {} failed {}; retrying until it succeeds", method, task, failure);
+    }
+
+    private void succeeded(FailureLog attempts) {
+        attempts.succeeded("Listener {} succeeded after {} failed attempts", method, attempts.count());
     }
 }

@@ -13,6 +13,7 @@ import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
+import dev.corrosion.internal.BackOff;
 import dev.corrosion.spring.Change;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.LiveStreams;

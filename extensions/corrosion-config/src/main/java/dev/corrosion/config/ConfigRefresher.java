@@ -5,6 +5,8 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.SyncState;
 import dev.corrosion.config.ConfigTable.Entry;
 import dev.corrosion.config.ConfigUpdates.Events;
+import dev.corrosion.internal.BackOff;
+import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,7 +32,6 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
-import reactor.util.retry.Retry;
 
 /**
  * Applies changes of the imported rows, from when the application is ready until it stops.
@@ -41,8 +41,7 @@ import reactor.util.retry.Retry;
  */
 final class ConfigRefresher implements SmartLifecycle {
 
-    private static final Duration FIRST_RETRY = Duration.ofMillis(200);
-    private static final Duration LAST_RETRY = Duration.ofSeconds(10);
+    private static final BackOff RETRY = new BackOff(Duration.ofMillis(200), Duration.ofSeconds(10));
 
     private static final Logger log = LoggerFactory.getLogger(ConfigRefresher.class);
 
@@ -176,27 +175,20 @@ final class ConfigRefresher implements SmartLifecycle {
     }
 
     private Disposable follow(ConfigSelection selection, Scheduler thread) {
-        AtomicBoolean interrupted = new AtomicBoolean();
+        FailureLog failures = new FailureLog(log);
         return corrosion
                 .live(ConfigTable.query(selection.namespace()))
                 .delaySubscription(lacksRows ? caughtUp(selection) : Flux.empty())
                 .onBackpressureLatest()
                 .publishOn(thread, 1)
                 .doOnNext(rows -> {
-                    if (interrupted.getAndSet(false)) {
-                        log.info("Following changes of {} again", selection);
-                    }
+                    failures.succeeded("Following changes of {} again", selection);
                     lacksRows = false;
                     applyTable();
                 })
-                .retryWhen(Retry.backoff(Long.MAX_VALUE, FIRST_RETRY)
-                        .maxBackoff(LAST_RETRY)
-                        .transientErrors(true)
-                        .doBeforeRetry(retry -> {
-                            if (!interrupted.getAndSet(true)) {
-                                log.warn("Failed to follow changes of {}; retrying", selection, retry.failure());
-                            }
-                        }))
+                .retryWhen(RETRY.forever()
+                        .doBeforeRetry(retry -> failures.failed(
+                                "Failed to follow changes of {}; retrying", selection, retry.failure())))
                 .onErrorResume(e -> Flux.empty()) // only if disposed of during a retry
                 .subscribe();
     }

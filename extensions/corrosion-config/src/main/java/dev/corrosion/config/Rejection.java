@@ -1,6 +1,7 @@
 package dev.corrosion.config;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.Texts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -139,6 +140,6 @@ final class Rejection extends CorrosionException {
     }
 
     private static String shorten(String text) {
-        return (text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "..." : text).replaceAll("\\p{Cc}", " ");
+        return Texts.oneLine(Texts.shortened(text, MAX_TEXT));
     }
 }

@@ -5,6 +5,7 @@ import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.internal.AddressText;
+import dev.corrosion.internal.FailureLog;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +32,7 @@ final class RejectionReport {
     /** Whether the table may have a row of this instance. A node may have left one in its last run. */
     private boolean mayExist;
 
-    private boolean failing;
+    private final FailureLog failures = new FailureLog(log);
 
     RejectionReport(Corrosion corrosion, String application) {
         this.corrosion = corrosion instanceof CorrosionClient client ? client.withoutWaiting() : corrosion;
@@ -47,16 +48,13 @@ final class RejectionReport {
             } else if (mayExist) {
                 remove();
             }
-            failing = false;
+            failures.succeeded();
         } catch (RuntimeException e) {
-            if (!failing) {
-                log.warn(
-                        "Failed to write to the table config_rejections, so 'corrosion status' may not show whether this"
-                                + " instance has rejected a change; retrying. An agent must have that table, and"
-                                + " tokens and write rules must allow it: {}",
-                        e.getMessage());
-            }
-            failing = true;
+            failures.failed(
+                    "Failed to write to the table config_rejections, so 'corrosion status' may not show whether this"
+                            + " instance has rejected a change; retrying. An agent must have that table, and"
+                            + " tokens and write rules must allow it: {}",
+                    e.getMessage());
         }
     }
 

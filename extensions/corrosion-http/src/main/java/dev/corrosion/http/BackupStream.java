@@ -3,6 +3,7 @@ package dev.corrosion.http;
 import dev.corrosion.Backup;
 import dev.corrosion.Corrosion;
 import dev.corrosion.client.protocol.Operation.BackupPart;
+import dev.corrosion.internal.Quietly;
 import dev.corrosion.internal.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +57,7 @@ final class BackupStream {
     }
 
     private static Flux<BackupPart> content(Path file) {
-        return Flux.generate(() -> new Content(file), Content::next, Content::close);
+        return Flux.generate(() -> new Content(file), Content::next, content -> Quietly.close(content.in));
     }
 
     private static void delete(Path file) {
@@ -94,14 +95,6 @@ final class BackupStream {
                 sink.error(e);
             }
             return this;
-        }
-
-        private void close() {
-            try {
-                in.close();
-            } catch (IOException e) {
-                log.debug("Failed to close a backup: {}", e.toString());
-            }
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.corrosion.test;
 
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.MembershipOptions;
+import dev.corrosion.named.DatabaseLayout;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -59,21 +60,14 @@ final class TestOptions {
 
     /**
      * Copies the options of an application for use in a test. Intervals that the application has changed are kept.
-     * Write rules are omitted, because they refer to certificates, which nodes in memory do not have.
+     * Write rules are omitted, because they refer to certificates, which nodes in memory do not have. {@link #at} replaces
+     * the database, the addresses and the credentials.
      */
     static CorrosionOptions.Builder like(CorrosionOptions application) {
-        CorrosionOptions.Builder options = CorrosionOptions.builder()
-                .name(application.name())
-                .application(application.application())
-                .region(application.region())
-                .allowDestructiveSchema(application.allowDestructiveSchema())
-                .keepIdentity(application.keepIdentity())
-                .synchronous(application.synchronous())
-                .writeTimeout(application.writeTimeout())
-                .queryTimeout(application.queryTimeout())
-                .tombstoneRetention(application.tombstoneRetention())
-                .maxBytesPerSecond(application.maxBytesPerSecond())
-                .subscriptions(application.subscriptions())
+        CorrosionOptions.Builder options = DatabaseLayout.like(application)
+                .writeRules(List.of())
+                .networks(List.of())
+                .waitForSync(null)
                 .membership(
                         application.membership().equals(DEFAULTS.membership()) ? MEMBERSHIP : application.membership())
                 .syncInterval(

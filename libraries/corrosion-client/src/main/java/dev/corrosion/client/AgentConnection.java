@@ -5,6 +5,7 @@ import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.ClientMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.protocol.SessionCodec;
+import dev.corrosion.internal.Quietly;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -235,11 +236,7 @@ final class AgentConnection implements AutoCloseable {
     public void close() {
         closed = true;
         outbox.close();
-        try {
-            socket.close();
-        } catch (IOException e) {
-            // nothing more can be done
-        }
+        Quietly.close(socket);
     }
 
     private final class Dispatcher implements SessionCodec.Receiver {

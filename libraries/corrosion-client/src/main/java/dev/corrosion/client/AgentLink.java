@@ -3,7 +3,9 @@ package dev.corrosion.client;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.BackOff;
 import dev.corrosion.internal.NoAgentException;
+import dev.corrosion.internal.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -31,8 +33,7 @@ import reactor.core.publisher.Sinks;
  */
 final class AgentLink implements AutoCloseable {
 
-    private static final long MIN_DELAY_MILLIS = 25;
-    private static final long MAX_DELAY_MILLIS = 1_000;
+    private static final BackOff RETRY = new BackOff(Duration.ofMillis(25), Duration.ofSeconds(1));
 
     private static final Logger log = LoggerFactory.getLogger(AgentLink.class);
 
@@ -43,7 +44,7 @@ final class AgentLink implements AutoCloseable {
     private final UUID client = UUID.randomUUID();
     private final Sinks.Many<AgentConnection> connections =
             Sinks.many().replay().latest();
-    private final Thread thread = new Thread(this::run, "corrosion-client");
+    private final Thread thread = Threads.daemon("corrosion-client", this::run);
 
     /** Complete when the first connection is there, or has been refused. */
     private final CompletableFuture<Void> first = new CompletableFuture<>();
@@ -64,7 +65,6 @@ final class AgentLink implements AutoCloseable {
         this.options = options;
         this.written = new KnownVersions("what this client wrote or awaited", options.requestTimeout());
         this.seen = new KnownVersions("what subscribers have received", options.requestTimeout());
-        thread.setDaemon(true);
     }
 
     /**
@@ -103,14 +103,14 @@ final class AgentLink implements AutoCloseable {
 
     private void run() {
         int next = 0;
-        long delay = MIN_DELAY_MILLIS;
+        long failedRounds = 0;
         int failures = 0;
         while (!isClosed()) {
             URI agent = options.agents().get(next);
             next = (next + 1) % options.agents().size();
             try (AgentConnection connection = AgentConnection.open(agent, options, client, diagnostics)) {
                 failures = 0;
-                delay = MIN_DELAY_MILLIS;
+                failedRounds = 0;
                 if (connected(connection)) {
                     connection.receive();
                     disconnected(connection);
@@ -121,8 +121,7 @@ final class AgentLink implements AutoCloseable {
                 failures++;
             }
             if (failures >= options.agents().size()) {
-                pause(delay);
-                delay = Math.min(2 * delay, MAX_DELAY_MILLIS);
+                pause(RETRY.after(failedRounds++).toMillis());
                 failures = 0;
             }
         }

@@ -4,8 +4,8 @@ import dev.corrosion.ActorId;
 import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.BoundedMap;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
@@ -35,7 +35,7 @@ final class KnownVersions {
 
     private final String subject;
     private final Duration patience;
-    private final Map<ActorId, Version> versions = new LinkedHashMap<>();
+    private final Map<ActorId, Version> versions = BoundedMap.fifo(MAX_ACTORS);
     private @Nullable AgentConnection checked;
     private Mono<String> check = Mono.empty();
     private @Nullable String unreported;
@@ -50,9 +50,6 @@ final class KnownVersions {
         if (actor != null && number > (known == null ? 0 : known.number())) {
             versions.remove(actor);
             versions.put(actor, new Version(actor, number, System.nanoTime()));
-            if (versions.size() > MAX_ACTORS) {
-                versions.remove(versions.keySet().iterator().next());
-            }
         }
     }
 

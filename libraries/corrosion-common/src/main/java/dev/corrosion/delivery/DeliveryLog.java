@@ -3,6 +3,7 @@ package dev.corrosion.delivery;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.SyncState;
+import dev.corrosion.internal.FailureLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -17,8 +18,8 @@ final class DeliveryLog {
 
     private final String listener;
     private List<Member> members = List.of();
-    private boolean isWriting = true;
-    private boolean isStarting = true;
+    private final FailureLog writes = new FailureLog(log);
+    private final FailureLog starts = new FailureLog(log);
 
     /** Where the last exceptions were thrown that were reported; empty after a success. */
     private String failedAt = "";
@@ -152,26 +153,22 @@ final class DeliveryLog {
 
     /** @param failure null if a transaction has succeeded */
     void written(@Nullable Throwable failure) {
-        if (failure == null && !isWriting) {
-            log.info("Listener {} can write again what it has handled", listener);
-        } else if (failure != null && isWriting) {
-            log.warn(
+        if (failure == null) {
+            writes.succeeded("Listener {} can write again what it has handled", listener);
+        } else {
+            writes.failed(
                     "Listener {} failed to write what it has handled; trying again every second. Meanwhile it handles at most"
                             + " {} rows, which are repeated if this node crashes",
                     listener,
                     Outbox.MAX_UNSAVED,
                     failure);
-        } else if (failure != null) {
-            log.debug("Listener {} failed again to write what it has handled", listener, failure);
         }
-        isWriting = failure == null;
     }
 
     /** @param failure null if the listener has started */
     void started(@Nullable Throwable failure) {
-        if (failure != null && isStarting) {
-            isStarting = false;
-            log.warn("Listener {} cannot start yet; trying again until it can", listener, failure);
+        if (failure != null) {
+            starts.failed("Listener {} cannot start yet; trying again until it can", listener, failure);
         }
     }
 

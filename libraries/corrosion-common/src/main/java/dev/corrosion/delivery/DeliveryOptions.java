@@ -1,6 +1,7 @@
 package dev.corrosion.delivery;
 
 import dev.corrosion.Statement;
+import dev.corrosion.internal.BackOff;
 import java.time.Duration;
 import java.util.List;
 
@@ -40,8 +41,6 @@ public record DeliveryOptions(
         RUNS
     }
 
-    private static final int MAX_DOUBLINGS = 30;
-
     public DeliveryOptions {
         key = List.copyOf(key);
         if (name.isBlank() || key.isEmpty() || concurrency < 1 || maxAttempts < 1) {
@@ -51,7 +50,6 @@ public record DeliveryOptions(
 
     /** Returns the delay after this number of consecutive failures. */
     Duration retryAfter(int failures) {
-        Duration delay = firstRetry.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
-        return delay.compareTo(lastRetry) < 0 ? delay : lastRetry;
+        return new BackOff(firstRetry, lastRetry).after(failures - 1L);
     }
 }

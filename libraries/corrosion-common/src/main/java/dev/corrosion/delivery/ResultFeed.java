@@ -6,6 +6,7 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.EndOfQuery;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
+import dev.corrosion.internal.FailureLog;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -49,7 +50,7 @@ final class ResultFeed implements Disposable {
     private final Listener listener;
     private volatile @Nullable Attempt attempt;
     private volatile boolean isClosed;
-    private boolean isFailing;
+    private final FailureLog failures = new FailureLog(log);
     private boolean isAmbiguous;
 
     ResultFeed(DeliveryNode node, Statement query, Function<Row, String> key, Listener listener) {
@@ -81,12 +82,7 @@ final class ResultFeed implements Disposable {
         if (isClosed) {
             return;
         }
-        if (isFailing) {
-            log.debug("Failed again to follow the result of {}", query.sql(), failure);
-        } else {
-            log.warn("Failed to follow the result of {}; subscribing again until it succeeds", query.sql(), failure);
-        }
-        isFailing = true;
+        failures.failed("Failed to follow the result of {}; subscribing again until it succeeds", query.sql(), failure);
         node.schedule(RETRY, this::open);
     }
 
@@ -174,7 +170,7 @@ final class ResultFeed implements Disposable {
         }
 
         private void report(boolean all) {
-            isFailing = false;
+            failures.succeeded();
             Map<String, ChangedRow> complete = new LinkedHashMap<>(rows);
             rows.clear();
             ids.clear();

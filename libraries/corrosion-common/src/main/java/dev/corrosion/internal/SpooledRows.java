@@ -198,13 +198,7 @@ public final class SpooledRows implements AutoCloseable {
         room.inFiles.addAndGet(-fileBytes);
         fileBytes = 0;
         fileProblem = null;
-        try {
-            if (file != null) {
-                file.close();
-            }
-        } catch (IOException ignored) {
-            // nobody needs its content
-        }
+        Quietly.close(file);
         file = null;
     }
 

@@ -10,6 +10,7 @@ import dev.corrosion.dns.zone.Node;
 import dev.corrosion.dns.zone.Zone;
 import dev.corrosion.dns.zone.ZoneOptions;
 import dev.corrosion.dns.zone.ZoneUpdater;
+import dev.corrosion.internal.BackOff;
 import dev.corrosion.internal.Pool;
 import java.net.InetAddress;
 import java.time.Clock;
@@ -23,7 +24,6 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
-import reactor.util.retry.Retry;
 
 /** Keeps a zone up to date with the services and nodes of the cluster. */
 public final class CatalogFollower implements AutoCloseable {
@@ -33,8 +33,7 @@ public final class CatalogFollower implements AutoCloseable {
     /** For so long, the JVM remembers addresses by default. */
     private static final Duration HOST_INTERVAL = Duration.ofSeconds(30);
 
-    private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(200);
-    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(10);
+    private static final BackOff RETRY = new BackOff(Duration.ofMillis(200), Duration.ofSeconds(10));
 
     private final CorrosionDiscovery discovery;
     private final HostNames hosts;
@@ -65,9 +64,7 @@ public final class CatalogFollower implements AutoCloseable {
     }
 
     private void follow(String what, Flux<?> updates) {
-        subscriptions.add(updates.retryWhen(Retry.backoff(Long.MAX_VALUE, MIN_RETRY_DELAY)
-                        .maxBackoff(MAX_RETRY_DELAY)
-                        .transientErrors(true)
+        subscriptions.add(updates.retryWhen(RETRY.forever()
                         .doBeforeRetry(retry -> log.warn(
                                 "DNS cannot follow the {} of the cluster, and answers with those of before until a retry"
                                         + " succeeds",

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.catalog;
 
+import dev.corrosion.internal.Quietly;
 import dev.corrosion.postgres.catalog.NodeSchema.Relation;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
@@ -8,13 +9,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The catalogue of one version of the schema. Does not change. */
 final class CatalogContent implements AutoCloseable {
-
-    private static final Logger log = LoggerFactory.getLogger(CatalogContent.class);
 
     /** Connections that are kept for the next query. */
     private static final int MAX_IDLE = 2;
@@ -66,7 +63,7 @@ final class CatalogContent implements AutoCloseable {
                 return;
             }
         }
-        close(lease.connection());
+        Quietly.close(lease.connection());
     }
 
     private void fill(NodeSchema schema) throws SQLException {
@@ -106,17 +103,9 @@ final class CatalogContent implements AutoCloseable {
     public void close() {
         synchronized (idle) {
             closed = true;
-            idle.forEach(lease -> close(lease.connection()));
+            idle.forEach(lease -> Quietly.close(lease.connection()));
             idle.clear();
         }
-        close(database);
-    }
-
-    private static void close(AutoCloseable resource) {
-        try {
-            resource.close();
-        } catch (Exception e) {
-            log.debug("Failed to close a connection of the catalogue: {}", e.toString());
-        }
+        Quietly.close(database);
     }
 }

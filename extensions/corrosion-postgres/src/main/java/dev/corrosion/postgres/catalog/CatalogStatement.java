@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.catalog;
 
+import dev.corrosion.internal.Quietly;
 import java.lang.reflect.Method;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -162,20 +163,12 @@ final class CatalogStatement extends PartialJdbcProxy {
             return;
         }
         connection.released(this);
-        try {
-            closeRunning();
-        } catch (SQLException e) {
-            // the statement has reported its error already
-        } finally {
-            borrowed.close();
-        }
+        closeRunning();
+        borrowed.close();
     }
 
-    private synchronized void closeRunning() throws SQLException {
-        PreparedStatement used = running;
+    private synchronized void closeRunning() {
+        Quietly.close(running); // the statement has reported its error already
         running = null;
-        if (used != null) {
-            used.close();
-        }
     }
 }

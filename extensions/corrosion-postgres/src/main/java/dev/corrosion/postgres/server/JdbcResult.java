@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.internal.Quietly;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.protocol.MessageWriter;
 import dev.corrosion.postgres.sql.PgStatement;
@@ -186,17 +187,14 @@ final class JdbcResult implements Result {
         if (!closed) {
             closed = true;
             closeRows();
-            Translated.closeQuietly(statement);
+            Quietly.close(statement);
         }
     }
 
     private void closeRows() {
-        ResultSet open = rows;
+        Quietly.close(rows);
         rows = null;
         kept = null;
-        if (open != null) {
-            Translated.closeQuietly(open);
-        }
     }
 
     /** Reads a value, and reserves the memory for appending it to a buffer, which may double. */

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.internal.Threads;
 import dev.corrosion.postgres.protocol.MessageWriter;
 import dev.corrosion.postgres.type.PgBuffer;
 import java.io.IOException;
@@ -38,8 +39,7 @@ final class Notifications implements Runnable, AutoCloseable {
     Notifications(Wire wire, int processId) {
         this.wire = wire;
         this.processId = processId;
-        this.thread = new Thread(this, "corrosion-postgres-" + processId + "-listen");
-        thread.setDaemon(true);
+        this.thread = Threads.daemon("corrosion-postgres-" + processId + "-listen", this);
         thread.start();
     }
 

@@ -3,6 +3,7 @@ package dev.corrosion.postgres.server;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.internal.Quietly;
 import dev.corrosion.internal.access.Token;
 import dev.corrosion.postgres.catalog.Catalog;
 import dev.corrosion.postgres.protocol.ScramUsers;
@@ -134,7 +135,7 @@ public final class PostgresServer implements AutoCloseable {
             log.warn("Failed to serve a PostgreSQL connection: {}", e.toString());
         } finally {
             if (!started) {
-                Translated.closeQuietly(connection);
+                Quietly.close(connection);
             }
         }
     }
@@ -151,7 +152,7 @@ public final class PostgresServer implements AutoCloseable {
     /** Ends all connections. Open transactions are rolled back. */
     @Override
     public void close() {
-        Translated.closeQuietly(socket);
+        Quietly.close(socket);
         sessions.close();
         backends.close();
     }

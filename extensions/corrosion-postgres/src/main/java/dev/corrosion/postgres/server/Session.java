@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.internal.Threads;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.ReadAccess;
 import dev.corrosion.internal.access.Token;
@@ -46,8 +47,7 @@ final class Session implements Runnable {
         this.startup = startup;
         this.backends = backends;
         this.sessions = sessions;
-        this.thread = new Thread(this, "corrosion-postgres-" + id);
-        thread.setDaemon(true);
+        this.thread = Threads.daemon("corrosion-postgres-" + id, this);
     }
 
     void start() {

@@ -1,8 +1,8 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.postgres.sql.SqlTranslator;
 import java.sql.SQLException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,17 +18,7 @@ final class StatementCache implements AutoCloseable {
     private final Translators translators;
     private @Nullable SqlTranslator translator;
 
-    /** From the least to the most recently used one. */
-    private final Map<Translated.Source, Translated> statements = new LinkedHashMap<>(MAX_STATEMENTS, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Translated.Source, Translated> eldest) {
-            if (size() <= MAX_STATEMENTS) {
-                return false;
-            }
-            eldest.getValue().close();
-            return true;
-        }
-    };
+    private final Map<Translated.Source, Translated> statements = BoundedMap.lru(MAX_STATEMENTS, Translated::close);
 
     StatementCache(Translators translators) {
         this.translators = translators;

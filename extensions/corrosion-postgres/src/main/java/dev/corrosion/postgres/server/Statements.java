@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.internal.Quietly;
 import dev.corrosion.postgres.protocol.FatalException;
 import dev.corrosion.postgres.protocol.MessageWriter;
 import dev.corrosion.postgres.sql.PgStatement;
@@ -14,7 +15,6 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the statements of a session, whichever protocol they arrive with. Not thread-safe. */
@@ -268,8 +268,6 @@ final class Statements implements AutoCloseable {
     public void close() {
         cache.close();
         transaction.close();
-        if (catalog != null) {
-            Translated.closeQuietly(Objects.requireNonNull(catalog));
-        }
+        Quietly.close(catalog);
     }
 }

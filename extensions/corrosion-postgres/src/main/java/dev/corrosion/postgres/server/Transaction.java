@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.internal.Quietly;
 import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.postgres.sql.Plan;
@@ -163,10 +164,8 @@ final class Transaction implements AutoCloseable {
     private void forgetSnapshot() {
         reads = null;
         cursors.clear();
-        if (cursorConnection != null) {
-            Translated.closeQuietly(cursorConnection);
-            cursorConnection = null;
-        }
+        Quietly.close(cursorConnection);
+        cursorConnection = null;
     }
 
     private Connection connection() throws SQLException {
@@ -338,15 +337,8 @@ final class Transaction implements AutoCloseable {
     @Override
     public void close() {
         forgetSnapshot();
-        Connection open = connection;
+        Quietly.close(connection);
         connection = null;
         held = false;
-        try {
-            if (open != null) {
-                open.close();
-            }
-        } catch (SQLException e) {
-            log.debug("Failed to close a connection: {}", e.toString());
-        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.internal.Quietly;
 import dev.corrosion.postgres.sql.PgStatement;
 import dev.corrosion.postgres.sql.Plan;
 import dev.corrosion.postgres.sql.SqlTranslator;
@@ -10,13 +11,9 @@ import java.sql.SQLException;
 import java.time.ZoneId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Text of a client with its translation, its JDBC statement and the columns of its result. Not thread-safe. */
 final class Translated implements AutoCloseable {
-
-    private static final Logger log = LoggerFactory.getLogger(Translated.class);
 
     /** What a translation depends on besides the schema: also the types that the client gives the parameters. */
     record Source(String text, ZoneId zone, List<@Nullable PgType> declared) {}
@@ -73,9 +70,7 @@ final class Translated implements AutoCloseable {
         if (kept != null && connection.equals(owner)) {
             return kept;
         }
-        if (kept != null) {
-            closeQuietly(kept);
-        }
+        Quietly.close(kept);
         return connection.prepareStatement(statement().sql());
     }
 
@@ -85,24 +80,13 @@ final class Translated implements AutoCloseable {
             idle = used;
             owner = connection;
         } else {
-            closeQuietly(used);
-        }
-    }
-
-    static void closeQuietly(AutoCloseable resource) {
-        try {
-            resource.close();
-        } catch (Exception e) {
-            log.debug("Failed to close a socket, statement or result: {}", e.toString());
+            Quietly.close(used);
         }
     }
 
     @Override
     public void close() {
-        PreparedStatement kept = idle;
+        Quietly.close(idle);
         idle = null;
-        if (kept != null) {
-            closeQuietly(kept);
-        }
     }
 }

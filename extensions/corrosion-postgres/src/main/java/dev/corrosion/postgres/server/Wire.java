@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.internal.Quietly;
 import dev.corrosion.postgres.protocol.MessageReader;
 import dev.corrosion.postgres.protocol.MessageWriter;
 import java.io.IOException;
@@ -78,7 +79,7 @@ final class Wire implements AutoCloseable {
 
     /** Closes the connection without a farewell, for which TLS would wait. */
     void abort() {
-        Translated.closeQuietly(connection);
+        Quietly.close(connection);
     }
 
     /** Sends an error, if the client still reads. */
@@ -94,6 +95,6 @@ final class Wire implements AutoCloseable {
 
     @Override
     public void close() {
-        Translated.closeQuietly(socket);
+        Quietly.close(socket);
     }
 }

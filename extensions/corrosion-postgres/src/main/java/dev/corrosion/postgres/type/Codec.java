@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.type;
 
+import dev.corrosion.internal.Texts;
 import java.nio.ByteBuffer;
 import java.time.ZoneId;
 
@@ -56,7 +57,6 @@ interface Codec {
     }
 
     static String excerpt(Object value) {
-        String text = value.toString();
-        return text.length() > 100 ? text.substring(0, 100) + "..." : text;
+        return Texts.shortened(value.toString(), 100);
     }
 }

@@ -6,6 +6,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.traffic.Target.Instance;
+import dev.corrosion.internal.Texts;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,12 +59,7 @@ public record TrafficRule(List<?> key, Target target, int share, long updatedAt,
                 + (text(row, "reason").isEmpty() ? "" : ": " + text(row, "reason"));
         long seen = row.get("seen") instanceof Long time ? time : Long.MAX_VALUE;
         return new TrafficRule(
-                row.values().subList(0, 5),
-                target,
-                share,
-                row.getLong("updated"),
-                seen,
-                sentence.replaceAll("\\p{Cntrl}", " "));
+                row.values().subList(0, 5), target, share, row.getLong("updated"), seen, Texts.oneLine(sentence));
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.corrosion.cli.data;
 import dev.corrosion.TextFile;
 import dev.corrosion.cli.support.Cells;
 import dev.corrosion.cli.support.CsvRecords.Field;
+import dev.corrosion.internal.Texts;
 import dev.corrosion.sql.SqlValues;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -139,7 +140,7 @@ final class ColumnValues {
 
     private Object require(@Nullable Object value, String text, String expected) {
         if (value == null && !lenient) {
-            String shown = text.length() > SHOWN_CHARACTERS ? text.substring(0, SHOWN_CHARACTERS) + "..." : text;
+            String shown = Texts.shortened(text, SHOWN_CHARACTERS);
             throw new IllegalArgumentException(
                     "'" + shown + "' is not " + expected + ": correct it, or store it as it is with --lenient");
         }

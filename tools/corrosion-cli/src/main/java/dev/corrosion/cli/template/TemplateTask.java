@@ -2,6 +2,7 @@ package dev.corrosion.cli.template;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.BackOff;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,8 +32,7 @@ public record TemplateTask(Path source, Path target, String command) {
     /** Default of the time after which the command is killed. */
     public static final int COMMAND_TIMEOUT_SECONDS = 60;
 
-    /** The pause after a failure doubles from one second up to this. */
-    private static final long MAX_PAUSE_SECONDS = 30;
+    private static final BackOff RETRY = new BackOff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
     private static final Logger log = LoggerFactory.getLogger(TemplateTask.class);
 
@@ -96,14 +96,14 @@ public record TemplateTask(Path source, Path target, String command) {
             TemplateRenderer renderer = new TemplateRenderer(source, target, results::get);
             write(renderer); // an error in the template ends the command at the start only
             boolean rendered = true;
-            long pause = 1;
+            long retries = 0;
             while (true) {
                 results.forgetUnused();
                 if (reload(timeout) && rendered) {
-                    pause = 1;
+                    retries = 0;
                     changes.acquire();
-                } else if (!changes.tryAcquire(pause, TimeUnit.SECONDS)) {
-                    pause = Math.min(2 * pause, MAX_PAUSE_SECONDS);
+                } else if (!changes.tryAcquire(RETRY.after(retries).toSeconds(), TimeUnit.SECONDS)) {
+                    retries++;
                 }
                 TimeUnit.MILLISECONDS.sleep(SETTLING_MILLIS);
                 changes.drainPermits();
