@@ -1,11 +1,13 @@
 package dev.corrosion.postgres.catalog;
 
 import dev.corrosion.postgres.type.PgType;
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,29 +31,17 @@ public final class CatalogTables {
     /** Reads statements of the form {@code CREATE TABLE schema.table (column type ..., ...);}. */
     private static Map<String, Map<String, PgType>> read() {
         Map<String, Map<String, PgType>> tables = new HashMap<>();
-        Map<String, PgType> columns = new LinkedHashMap<>();
-        StringBuilder name = new StringBuilder();
-        int depth = 0;
-        SqlToken last = null;
-        String column = null;
-        for (SqlToken token : SqlTokenizer.tokenizeStored(Resource.text("tables.sql"))) {
-            if (token.kind() == SqlToken.Kind.SEMICOLON) {
-                columns = new LinkedHashMap<>();
-                name.setLength(0);
-            } else if (token.is("(") || token.is(")")) {
-                depth += token.is("(") ? 1 : -1;
-                if (depth == 1 && token.is("(") && columns.isEmpty()) {
-                    tables.put(name.toString(), Collections.unmodifiableMap(columns));
+        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(Resource.text("tables.sql"));
+        for (int at = 0; at < tokens.size(); at++) {
+            if (tokens.get(at).is("TABLE")) {
+                Map<String, PgType> columns = new LinkedHashMap<>();
+                for (List<SqlToken> column : Nesting.items(tokens, Nesting.find(tokens, at, "("))) {
+                    columns.put(column.get(0).name(), type(column.get(1).text()));
                 }
-            } else if (depth == 0) {
-                name = last != null && last.is("TABLE") ? new StringBuilder(token.text()) : name.append(token.text());
-            } else if (last != null && depth == 1 && (last.is(",") || last.is("("))) {
-                column = token.name();
-            } else if (column != null) {
-                columns.put(column, type(token.text()));
-                column = null;
+                String name =
+                        tokens.get(at + 1).text() + '.' + tokens.get(at + 3).text();
+                tables.put(name, Collections.unmodifiableMap(columns));
             }
-            last = token;
         }
         return tables;
     }

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.catalog;
 
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.util.ArrayList;
@@ -14,32 +15,19 @@ import org.jspecify.annotations.Nullable;
  */
 record IndexText(List<String> columns, @Nullable String condition) {
 
+    private static final List<String> ORDERING = List.of("COLLATE", "ASC", "DESC");
+
     /** @param sql text in {@code sqlite_schema} */
     static IndexText of(String sql) {
         List<SqlToken> tokens = SqlTokenizer.tokenizeStored(sql);
         List<String> columns = new ArrayList<>();
-        int depth = 0;
-        int from = -1;
-        int to = -1;
-        for (int at = 0; at < tokens.size(); at++) {
-            SqlToken token = tokens.get(at);
-            depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
-            if (depth == 1 && from < 0) {
-                from = at + 1;
-            } else if (depth == 0 && from >= 0) {
-                columns.add(text(sql, tokens, from, to < 0 ? at : to));
-                int where = at + 1;
-                return new IndexText(
-                        columns, where + 1 < tokens.size() ? text(sql, tokens, where + 1, tokens.size()) : null);
-            } else if (depth == 1 && token.is(",")) {
-                columns.add(text(sql, tokens, from, to < 0 ? at : to));
-                from = at + 1;
-                to = -1;
-            } else if (depth == 1 && to < 0 && (token.is("COLLATE") || token.is("ASC") || token.is("DESC"))) {
-                to = at;
-            }
+        int open = Nesting.find(tokens, 0, "(");
+        for (List<SqlToken> column : Nesting.items(tokens, open)) {
+            int end = Nesting.find(column, 0, i -> ORDERING.stream().anyMatch(column.get(i)::is));
+            columns.add(text(sql, column, 0, end));
         }
-        return new IndexText(columns, null);
+        int afterWhere = Nesting.closing(tokens, open) + 2;
+        return new IndexText(columns, afterWhere < tokens.size() ? text(sql, tokens, afterWhere, tokens.size()) : null);
     }
 
     /** Returns the text of the tokens from one index up to, but without, another. */

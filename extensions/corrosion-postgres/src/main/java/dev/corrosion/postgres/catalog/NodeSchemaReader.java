@@ -8,22 +8,21 @@ import dev.corrosion.postgres.catalog.NodeSchema.Relation;
 import dev.corrosion.postgres.catalog.NodeSchema.Trigger;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TableColumn;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the schema of the node, without the internal tables of SQLite and of the node. */
 final class NodeSchemaReader {
 
     private static final String RELATIONS = "SELECT name, type = 'view', coalesce(sql, '') FROM sqlite_schema"
             + " WHERE type IN ('table', 'view') AND " + visible("name") + " ORDER BY name";
-
-    private static final String COLUMNS =
-            "SELECT name, type, \"notnull\", dflt_value, pk, hidden FROM pragma_table_xinfo(?) WHERE hidden <> 1 ORDER BY cid";
 
     private static final String INDEXES = """
             SELECT i.name, i."unique", i.origin = 'u', coalesce(s.sql, '')
@@ -39,6 +38,8 @@ final class NodeSchemaReader {
     private static final String TRIGGERS =
             "SELECT name, sql FROM sqlite_schema WHERE type = 'trigger' AND tbl_name = ? COLLATE NOCASE AND "
                     + visible("name") + " ORDER BY name";
+
+    private record Definition(String name, boolean view, String sql) {}
 
     private final Connection connection;
 
@@ -59,28 +60,18 @@ final class NodeSchemaReader {
         long version = version(connection); // first: a later change is then found by the next comparison
         NodeSchemaReader reader = new NodeSchemaReader(connection);
         List<Relation> relations = new ArrayList<>();
-        for (Relation found : PlainSql.list(connection, RELATIONS, NodeSchemaReader::relation)) {
+        PlainSql.Mapping<Definition> definition =
+                row -> new Definition(row.getString(1), row.getBoolean(2), row.getString(3));
+        for (Definition found : PlainSql.list(connection, RELATIONS, definition)) {
             relations.add(found.view() ? reader.view(found) : reader.table(found));
         }
         return new NodeSchema(version, relations);
     }
 
-    private static Relation relation(ResultSet row) throws SQLException {
-        return new Relation(
-                row.getString(1),
-                row.getBoolean(2),
-                row.getString(3),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of());
-    }
-
-    private Relation view(Relation view) throws SQLException {
+    private Relation view(Definition view) throws SQLException {
         List<Column> columns;
         try {
-            columns = columns(view);
+            columns = columns(visibleColumns(view), TableColumn::defaultValue);
         } catch (SQLException e) {
             columns = List.of(); // it reads a table that no longer exists, which SQLite permits
         }
@@ -88,48 +79,42 @@ final class NodeSchemaReader {
                 view.name(), true, view.sql(), columns, List.of(), List.of(), List.of(), triggers(view.name()));
     }
 
-    private Relation table(Relation table) throws SQLException {
-        List<Column> columns = columns(table);
-        TableText text =
-                new TableText(table.sql(), columns.stream().map(Column::name).toList());
+    private Relation table(Definition table) throws SQLException {
+        List<TableColumn> declared = visibleColumns(table);
+        TableText text = new TableText(
+                table.sql(), declared.stream().map(TableColumn::name).toList());
+        List<Column> columns =
+                columns(declared, column -> column.generated() ? text.computed(column.name()) : column.defaultValue());
         return new Relation(
                 table.name(),
                 false,
                 table.sql(),
-                columns.stream().map(column -> withExpression(column, text)).toList(),
+                columns,
                 indexes(table.name()),
                 text.checks(),
                 references(table.name(), columns),
                 triggers(table.name()));
     }
 
-    private static Column withExpression(Column column, TableText text) {
-        return column.generated()
-                ? new Column(
-                        column.number(),
-                        column.name(),
-                        column.type(),
-                        column.notNull(),
-                        text.computed(column.name()),
-                        column.key(),
-                        true)
-                : column;
+    private List<TableColumn> visibleColumns(Definition relation) throws SQLException {
+        return TableColumn.read(connection, relation.name()).stream()
+                .filter(column -> column.kind() != TableColumn.Kind.HIDDEN)
+                .toList();
     }
 
-    private List<Column> columns(Relation relation) throws SQLException {
+    private static List<Column> columns(
+            List<TableColumn> declared, Function<TableColumn, @Nullable String> expression) {
         List<Column> columns = new ArrayList<>();
-        PlainSql.forEach(
-                connection,
-                COLUMNS,
-                row -> columns.add(new Column(
-                        columns.size() + 1,
-                        row.getString(1),
-                        row.getString(2),
-                        row.getBoolean(3) || row.getInt(5) > 0,
-                        row.getString(4),
-                        row.getInt(5),
-                        row.getInt(6) != 0)),
-                relation.name());
+        for (TableColumn column : declared) {
+            columns.add(new Column(
+                    columns.size() + 1,
+                    column.name(),
+                    column.type(),
+                    column.notNull() || column.key() > 0,
+                    expression.apply(column),
+                    column.key(),
+                    column.generated()));
+        }
         return columns;
     }
 

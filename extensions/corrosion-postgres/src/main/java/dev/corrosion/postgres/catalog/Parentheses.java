@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.catalog;
 
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.util.List;
@@ -15,15 +16,9 @@ final class Parentheses {
     /** Returns an expression without a pair around all of it. */
     static String remove(String expression) {
         List<SqlToken> tokens = SqlTokenizer.tokenizeStored(expression);
-        int depth = 0;
-        for (int i = 0; i < tokens.size(); i++) {
-            depth += tokens.get(i).is("(") ? 1 : tokens.get(i).is(")") ? -1 : 0;
-            if (depth == 0) {
-                boolean all = i > 0 && i == tokens.size() - 1;
-                return all ? expression.substring(1, expression.length() - 1) : expression;
-            }
-        }
-        return expression;
+        boolean enclosed =
+                !tokens.isEmpty() && tokens.get(0).is("(") && Nesting.closing(tokens, 0) == tokens.size() - 1;
+        return enclosed ? expression.substring(1, expression.length() - 1) : expression;
     }
 
     /** Returns the short form of the definition of an index or constraint. */

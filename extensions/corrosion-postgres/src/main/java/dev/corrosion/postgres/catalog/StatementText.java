@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.catalog;
 
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.util.List;
@@ -23,14 +24,9 @@ final class StatementText {
 
     /** Returns the query of a view, with a semicolon as in PostgreSQL. */
     static String query(String createView) {
-        int depth = 0;
-        for (SqlToken token : SqlTokenizer.tokenizeStored(createView)) {
-            depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
-            if (depth == 0 && token.is("AS")) {
-                return createView.substring(token.end()).strip() + ";";
-            }
-        }
-        return createView;
+        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(createView);
+        int as = Nesting.find(tokens, 0, "AS");
+        return as < tokens.size() ? createView.substring(tokens.get(as).end()).strip() + ";" : createView;
     }
 
     /** Returns the definition of a trigger as it was declared. */

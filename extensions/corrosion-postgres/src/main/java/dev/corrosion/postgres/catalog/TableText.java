@@ -1,6 +1,7 @@
 package dev.corrosion.postgres.catalog;
 
 import dev.corrosion.postgres.catalog.NodeSchema.Check;
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class TableText {
 
     private final String sql;
-    private final List<SqlToken> tokens;
     private final List<String> columns;
     private final Map<String, String> computed = new HashMap<>();
     private final List<Check> checks = new ArrayList<>();
@@ -27,9 +27,9 @@ final class TableText {
      */
     TableText(String sql, List<String> columns) {
         this.sql = sql;
-        this.tokens = SqlTokenizer.tokenizeStored(sql);
         this.columns = columns;
-        read();
+        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(sql);
+        Nesting.items(tokens, Nesting.find(tokens, 0, "(")).forEach(this::read);
     }
 
     List<Check> checks() {
@@ -41,54 +41,33 @@ final class TableText {
         return computed.get(SqlNames.lower(column));
     }
 
-    private void read() {
-        int depth = 0;
-        String column = "";
+    /** Reads the definition of a column or a constraint of the table. */
+    private void read(List<SqlToken> definition) {
         String constraint = null;
-        for (int at = 0; at < tokens.size(); at++) {
-            SqlToken token = tokens.get(at);
-            if (token.is(")")) {
-                depth--;
-            } else if (token.is("(")) {
-                depth++;
-            }
-            if (depth != 1) {
-                continue;
-            }
-            boolean expression = at + 1 < tokens.size() && tokens.get(at + 1).is("(");
-            if ((token.is("(") || token.is(",")) && at + 1 < tokens.size()) {
-                column = SqlNames.lower(tokens.get(at + 1).name());
-                constraint = null;
-            } else if (token.is("CONSTRAINT") && at + 1 < tokens.size()) {
-                constraint = tokens.get(++at).name();
-            } else if (expression && token.is("CHECK")) {
-                int end = closing(at + 1);
-                checks.add(new Check(constraint, IndexText.text(sql, tokens, at + 2, end), read(at + 2, end)));
-                constraint = null;
-            } else if (expression && token.is("AS")) {
-                computed.put(column, IndexText.text(sql, tokens, at + 2, closing(at + 1)));
+        for (int at = 0; at + 1 < definition.size(); at++) {
+            SqlToken token = definition.get(at);
+            if (token.is("CONSTRAINT")) {
+                constraint = definition.get(++at).name();
+            } else if (definition.get(at + 1).is("(")) {
+                int end = Nesting.closing(definition, at + 1);
+                String expression = IndexText.text(sql, definition, at + 2, end);
+                if (token.is("CHECK")) {
+                    checks.add(new Check(constraint, expression, columnsIn(definition.subList(at + 2, end))));
+                    constraint = null;
+                } else if (token.is("AS")) {
+                    computed.put(SqlNames.lower(definition.get(0).name()), expression);
+                }
+                at = end;
             }
         }
-    }
-
-    /** Returns the index of the parenthesis that closes the one at an index. */
-    private int closing(int open) {
-        int depth = 0;
-        for (int at = open; at < tokens.size(); at++) {
-            depth += tokens.get(at).is("(") ? 1 : tokens.get(at).is(")") ? -1 : 0;
-            if (depth == 0) {
-                return at;
-            }
-        }
-        return tokens.size();
     }
 
     /** Returns the numbers of the columns that are named in an expression. */
-    private List<Integer> read(int from, int to) {
+    private List<Integer> columnsIn(List<SqlToken> expression) {
         List<Integer> numbers = new ArrayList<>();
         for (int column = 0; column < columns.size(); column++) {
             String name = columns.get(column);
-            if (tokens.subList(from, to).stream()
+            if (expression.stream()
                     .anyMatch(token -> token.kind() != SqlToken.Kind.LITERAL && SqlNames.same(token.name(), name))) {
                 numbers.add(column + 1);
             }

@@ -10,6 +10,7 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.TableColumn;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -53,13 +54,18 @@ final class BackupTable {
     BackupTable(Connection connection, TableShape target) throws SQLException {
         this.connection = connection;
         this.target = target;
-        this.shown = describe("true ORDER BY cid");
-        this.generated = describe("hidden > 1");
+        List<TableColumn> declared = TableColumn.read(connection, target.name());
+        this.shown = declared.stream().map(TableColumn::name).toList();
+        this.generated = declared.stream()
+                .filter(TableColumn::generated)
+                .map(TableColumn::name)
+                .toList();
         this.parked = ParkedValues.of(connection, target.name());
         if (shown.isEmpty() && parked == null) {
             throw BackupCheck.refusal("the backup has no table " + target.name());
         }
-        List<String> ownKey = describe("pk > 0 ORDER BY pk");
+        List<String> ownKey =
+                TableColumn.primaryKey(declared).stream().map(TableColumn::name).toList();
         this.key = ownKey.isEmpty()
                 ? target.key().stream().map(TableShape.Column::name).toList()
                 : ownKey;
@@ -74,11 +80,6 @@ final class BackupTable {
             parked.columns().stream().filter(name -> indexOf(name) < 0).forEach(columns::add);
             assemble(parked);
         }
-    }
-
-    private List<String> describe(String which) throws SQLException {
-        String select = "SELECT name FROM pragma_table_xinfo(?) WHERE " + which;
-        return PlainSql.list(connection, select, row -> row.getString(1), target.name());
     }
 
     /** Returns the place of a column in {@link #PRESENT}, or -1 if the backup does not have it. */
