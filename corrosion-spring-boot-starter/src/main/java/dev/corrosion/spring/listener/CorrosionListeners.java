@@ -10,6 +10,7 @@ import dev.corrosion.delivery.DeliveryOptions;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.delivery.QueryKey;
 import dev.corrosion.internal.BackOff;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.CorrosionTemplate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -184,7 +185,7 @@ public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
                         settings.kind(listener.method())),
                 listener.columns(),
                 // Not on the threads of the methods, which may all be busy for long.
-                new CorrosionDeliveryNode(corrosion(), Schedulers.boundedElastic(), thread),
+                new CorrosionDeliveryNode(corrosion(), Pool.elastic(), thread),
                 template.mapper(listener.method().rowType()),
                 workers,
                 calls);

@@ -3,6 +3,7 @@ package dev.corrosion.http;
 import dev.corrosion.Backup;
 import dev.corrosion.Corrosion;
 import dev.corrosion.client.protocol.Operation.BackupPart;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Quietly;
 import dev.corrosion.internal.Sha256;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.SynchronousSink;
-import reactor.core.scheduler.Schedulers;
 
 /** Makes backups beside the database and sends them to clients, one at a time. */
 final class BackupStream {
@@ -37,7 +37,7 @@ final class BackupStream {
 
     /** Returns the progress and then the content. The backup is cancelled and deleted with the subscription. */
     Flux<BackupPart> open() {
-        return Flux.using(gate::enter, permit -> parts(), Gate.Place::close).subscribeOn(Schedulers.boundedElastic());
+        return Flux.using(gate::enter, permit -> parts(), Gate.Place::close).subscribeOn(Pool.elastic());
     }
 
     private Flux<BackupPart> parts() {

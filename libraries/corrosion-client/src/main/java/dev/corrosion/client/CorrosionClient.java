@@ -391,7 +391,7 @@ public final class CorrosionClient implements Corrosion {
     @Internal
     @Override
     public SyncState syncState() {
-        return get(states(Mono.fromSupplier(Corrosion.super::syncState).subscribeOn(Schedulers.boundedElastic()))
+        return get(states(Mono.fromSupplier(Corrosion.super::syncState).subscribeOn(Pool.elastic()))
                 .next());
     }
 
