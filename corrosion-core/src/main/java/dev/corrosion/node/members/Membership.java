@@ -80,12 +80,11 @@ public final class Membership implements MemberView {
     private final Timers<SwimTimer> timers;
     private final IdentityConflict conflict;
     private final NeighbourLinks links;
-    private final IncarnationCheck plausible;
+    private final SenderCheck senders;
     private final MemberRuns runs;
     private final PeerQuota inbox;
     private final ConnectivityWarnings connectivity;
     private final RateLimitedLog lines;
-    private final RateLimitedLog warnings;
 
     /** Members shown by {@link #members} and {@link #published}, updated with each effect of the state machine. */
     private final MemberList shown = new MemberList();
@@ -116,7 +115,7 @@ public final class Membership implements MemberView {
         this.conflict = new IdentityConflict(context.self());
         this.counters = context.counters();
         this.clock = context.clock();
-        this.plausible = new IncarnationCheck(clock);
+        IncarnationCheck plausible = new IncarnationCheck(clock);
         this.self = self(context, remembered, plausible);
         this.runs = new MemberRuns(
                 self,
@@ -140,7 +139,7 @@ public final class Membership implements MemberView {
                 to -> transport.sendDatagram(
                         to, Wire.payload(new SwimPacket(self, new SwimPacket.Gossip(), List.of()))));
         this.lines = new RateLimitedLog(log, MAX_LINES, loop::now);
-        this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
+        this.senders = new SenderCheck(context, plausible, log);
         this.swim = new Swim(
                 new SwimConfig(context.options().membership(), Transport.MAX_DATAGRAM_BYTES),
                 self,
@@ -201,7 +200,7 @@ public final class Membership implements MemberView {
     public void onDatagram(Peer from, byte[] payload) {
         if (!(Wire.decode(payload) instanceof SwimPacket packet)) {
             counters.messagesRejected.increment();
-        } else if (speaksForItself(from, packet.from()) && isPlausible(plausible.isTrueOf(packet), from)) {
+        } else if (senders.accepts(from, packet)) {
             receive(from, 1 + packet.gossip().size(), () -> handle(new SwimEvent.PacketReceived(packet), from, packet));
         }
     }
@@ -222,19 +221,17 @@ public final class Membership implements MemberView {
     /** Answers a request for the full view. */
     public void onExchange(Peer from, PushPull view, ExchangeResponder responder) {
         int records = 1 + view.members().size();
-        answer(from, view, records, plausible.isTrueOf(view), new SwimEvent.ViewRequested(view), responder);
+        answer(from, view, records, new SwimEvent.ViewRequested(view), responder);
     }
 
     /** Answers a ping on a stream. */
     public void onExchange(Peer from, SwimPacket ping, ExchangeResponder responder) {
         int records = 1 + ping.gossip().size();
-        answer(from, ping, records, plausible.isTrueOf(ping), new SwimEvent.StreamPinged(ping), responder);
+        answer(from, ping, records, new SwimEvent.StreamPinged(ping), responder);
     }
 
-    private void answer(
-            Peer from, Message question, int records, boolean plausible, SwimEvent event, ExchangeResponder responder) {
-        boolean taken = speaksForItself(from, sender(question))
-                && isPlausible(plausible, from)
+    private void answer(Peer from, Message question, int records, SwimEvent event, ExchangeResponder responder) {
+        boolean taken = senders.accepts(from, question)
                 && receive(from, records, () -> {
                     process(event, from, answer -> runs.complete(answer, question), responder);
                     checkRuns(question, false);
@@ -244,25 +241,6 @@ public final class Membership implements MemberView {
         if (!taken) {
             responder.fail();
         }
-    }
-
-    private boolean speaksForItself(Peer from, MemberRecord sender) {
-        if (sender.id().equals(from.actorId())) {
-            return true;
-        }
-        counters.messagesRejected.increment();
-        warnings.warn("Dropped a membership message of {}, which claims to come from {}", from, sender.id());
-        return false;
-    }
-
-    private boolean isPlausible(boolean plausible, Object from) {
-        if (!plausible) {
-            counters.messagesRejected.increment();
-            warnings.warn(
-                    "Dropped a message from {}, which names a run more than ten years ahead of this node. Check the clocks of both machines, and restart a node that started with its clock ahead",
-                    from);
-        }
-        return plausible;
     }
 
     @Override
@@ -408,13 +386,9 @@ public final class Membership implements MemberView {
         publish();
     }
 
-    private static MemberRecord sender(Message message) {
-        return message instanceof PushPull view ? view.from() : ((SwimPacket) message).from();
-    }
-
     /** Stores the software versions in a message: that of the peer, and those of other members. */
     private void updateSoftware(Peer from, Message message) {
-        setSoftware(sender(message), from.software().version());
+        setSoftware(SenderCheck.sender(message), from.software().version());
         if (message instanceof PushPull view) {
             learnSoftware(view.members().stream(), view.software());
         } else if (message instanceof SwimPacket packet && !packet.software().isEmpty()) {
@@ -532,13 +506,9 @@ public final class Membership implements MemberView {
             }
             answered = true;
             Peer from = Objects.requireNonNull(peer);
-            if (answer instanceof PushPull view
-                    && speaksForItself(from, view.from())
-                    && isPlausible(plausible.isTrueOf(view), from)) {
+            if (answer instanceof PushPull view && senders.accepts(from, view)) {
                 loop.execute(() -> handle(new SwimEvent.ViewReceived(view), from, view));
-            } else if (answer instanceof SwimPacket packet
-                    && speaksForItself(from, packet.from())
-                    && isPlausible(plausible.isTrueOf(packet), from)) {
+            } else if (answer instanceof SwimPacket packet && senders.accepts(from, packet)) {
                 loop.execute(() -> handle(new SwimEvent.PacketReceived(packet), from, packet));
             }
             return CompletableFuture.completedFuture(null);
