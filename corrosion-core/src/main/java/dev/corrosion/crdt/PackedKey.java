@@ -1,8 +1,8 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.UnicodeText;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,14 +178,10 @@ public final class PackedKey {
     }
 
     private static String text(byte[] utf8) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(utf8))
-                    .toString();
-        } catch (CharacterCodingException e) {
+        if (!UnicodeText.isValid(utf8)) {
             throw malformed("a text that is not UTF-8");
         }
+        return new String(utf8, StandardCharsets.UTF_8);
     }
 
     private static void require(ByteBuffer in, long bytes) {

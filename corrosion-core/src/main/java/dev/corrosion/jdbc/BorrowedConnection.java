@@ -1,5 +1,6 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.internal.Quietly;
 import dev.corrosion.store.ConnectionInterrupter;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -163,7 +164,7 @@ abstract class BorrowedConnection {
             lastUse = System.nanoTime();
         } catch (SQLException e) {
             log.debug("Failed to keep a statement for reuse: {}", e.toString());
-            closeQuietly(statement);
+            Quietly.close(statement);
         } finally {
             permit.unlock();
         }
@@ -174,7 +175,7 @@ abstract class BorrowedConnection {
         permit.lock();
         try {
             if (statements.remove(statement)) {
-                closeQuietly(statement);
+                Quietly.close(statement);
             }
             lastUse = System.nanoTime();
         } finally {
@@ -279,20 +280,12 @@ abstract class BorrowedConnection {
         Connection driver = connection;
         interrupter.end();
         try {
-            statements.forEach(BorrowedConnection::closeQuietly);
+            // On closing, SQLite repeats the error of the last execution, which has been reported already.
+            statements.forEach(Quietly::close);
         } finally {
             statements.clear();
             connection = null;
             ended(driver, commit);
-        }
-    }
-
-    private static void closeQuietly(Statement statement) {
-        try {
-            statement.close();
-        } catch (SQLException e) {
-            // SQLite repeats the error of the last execution, which has been reported already.
-            log.debug("Failed to close a statement: {}", e.toString());
         }
     }
 

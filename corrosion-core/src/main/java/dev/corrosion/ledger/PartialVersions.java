@@ -2,6 +2,7 @@ package dev.corrosion.ledger;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlConsumer;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -78,7 +79,7 @@ public final class PartialVersions {
     }
 
     /** Passes the parts to the consumer, in order, one at a time in memory. */
-    public static void read(Connection connection, ActorId actor, long version, PartConsumer consumer)
+    public static void read(Connection connection, ActorId actor, long version, SqlConsumer<byte[]> consumer)
             throws SQLException {
         String select = "SELECT part FROM __corrosion_partial" + KEY + " ORDER BY from_seq, to_seq";
         PlainSql.forEach(connection, select, row -> consumer.accept(row.getBytes(1)), actor.bytes(), version);
@@ -104,11 +105,5 @@ public final class PartialVersions {
                 row -> versions.computeIfAbsent(ActorId.of(row.getBytes(1)), id -> new TreeMap<>())
                         .put(row.getLong(2), row.getLong(3)));
         return versions;
-    }
-
-    /** Receives the bytes of one part. */
-    @FunctionalInterface
-    public interface PartConsumer {
-        void accept(byte[] part) throws SQLException;
     }
 }

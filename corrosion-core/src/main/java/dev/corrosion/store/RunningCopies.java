@@ -1,6 +1,7 @@
 package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.sql.SqlConsumer;
 import dev.corrosion.store.sqlite.CopyProgress;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,17 +19,14 @@ final class RunningCopies {
     }
 
     /** Runs a checkpoint while the writer thread continues. */
-    interface Checkpoint {
-        void run(Connection connection) throws SQLException;
-    }
+    private final SqlConsumer<Connection> checkpoint;
 
-    private final Checkpoint checkpoint;
     private int running;
 
     /** Whether the copies in progress have to end, since the WAL has become too large. */
     private volatile boolean cancelled;
 
-    RunningCopies(Checkpoint checkpoint) {
+    RunningCopies(SqlConsumer<Connection> checkpoint) {
         this.checkpoint = checkpoint;
     }
 
@@ -61,7 +59,7 @@ final class RunningCopies {
 
     private void end(Connection connection) throws SQLException {
         try {
-            checkpoint.run(connection);
+            checkpoint.accept(connection);
         } finally {
             synchronized (this) {
                 running--;

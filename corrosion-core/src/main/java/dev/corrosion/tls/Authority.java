@@ -3,15 +3,11 @@ package dev.corrosion.tls;
 import dev.corrosion.ActorId;
 import dev.corrosion.transport.identity.ActorUri;
 import dev.corrosion.transport.identity.Certificates;
-import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
-import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A certificate authority (RFC 5280) with a random EC P-256 key, which issues nodes their certificates itself. */
 record Authority(X509Certificate certificate, PrivateKey key) {
-
-    private static final String CURVE = "secp256r1";
-    private static final int SERIAL_BITS = 126;
 
     /** Start of the validity before the time of issue, to tolerate clock differences. */
     private static final Duration BACKDATED = Duration.ofHours(1);
@@ -33,7 +26,7 @@ record Authority(X509Certificate certificate, PrivateKey key) {
     /** Creates an authority with a new key and a self-signed certificate. */
     static Authority create(String name, Instant now, Duration validity) {
         try {
-            KeyPair pair = newKey();
+            KeyPair pair = Certificates.newKey();
             Certificates.Leaf self = content(name, pair, now, now.plus(validity));
             return new Authority(Certificates.authority(self, pair.getPrivate()), pair.getPrivate());
         } catch (GeneralSecurityException e) {
@@ -60,7 +53,7 @@ record Authority(X509Certificate certificate, PrivateKey key) {
         }
         tags.forEach(tag -> uris.add(ActorUri.ofTag(tag)));
         try {
-            KeyPair pair = newKey();
+            KeyPair pair = Certificates.newKey();
             Certificates.Leaf node = content(name, pair, now, end.isBefore(own) ? end : own);
             return new Issued(Certificates.leaf(node, uris, certificate, key), pair.getPrivate());
         } catch (InvalidKeyException e) {
@@ -73,17 +66,6 @@ record Authority(X509Certificate certificate, PrivateKey key) {
 
     private static Certificates.Leaf content(String name, KeyPair pair, Instant now, Instant end) {
         return new Certificates.Leaf(
-                Certificates.named(name),
-                "",
-                pair.getPublic(),
-                new BigInteger(SERIAL_BITS, new SecureRandom()).add(BigInteger.ONE),
-                now.minus(BACKDATED),
-                end);
-    }
-
-    private static KeyPair newKey() throws GeneralSecurityException {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-        generator.initialize(new ECGenParameterSpec(CURVE), new SecureRandom());
-        return generator.generateKeyPair();
+                Certificates.named(name), "", pair.getPublic(), Certificates.newSerial(), now.minus(BACKDATED), end);
     }
 }

@@ -4,6 +4,7 @@ import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.MergeResult;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.sql.SqlConsumer;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -16,11 +17,6 @@ import java.util.Objects;
  * a change of its schema takes nothing from the versions in its ledger. On the writer thread, inside a transaction.
  */
 public final class ParkedRows {
-
-    /** Receives changes one by one. */
-    public interface Visitor {
-        void accept(Change change) throws SQLException;
-    }
 
     /** Merges all changes, or none if it throws {@link MergeException}. */
     interface Merge {
@@ -42,7 +38,7 @@ public final class ParkedRows {
     }
 
     /** Reads the changes that a table holds, without the parked ones. */
-    public void forEachChange(String table, Visitor visitor) throws SQLException {
+    public void forEachChange(String table, SqlConsumer<Change> visitor) throws SQLException {
         TableChanges changes = new TableChanges(statements, catalog.get(table));
         try (ResultSet versions = statements.query("SELECT actor, version FROM "
                 + changes.clock().rows() + " WHERE actor IS NOT NULL UNION SELECT actor, version FROM "

@@ -18,6 +18,7 @@ import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.broadcast.VersionPart;
+import dev.corrosion.sql.SqlConsumer;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.subscription.Commit;
 import java.sql.Connection;
@@ -37,10 +38,6 @@ final class ApplyTransaction implements HoldBackQueue.Target {
 
     /** Commit time of a version in milliseconds since 1970, by the clock of its author. */
     record Authored(long millis, Timing path) {}
-
-    private interface PartConsumer {
-        void accept(VersionPart part) throws SQLException;
-    }
 
     private interface Step {
         void run() throws SQLException;
@@ -109,7 +106,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
         return version.lackedInsert;
     }
 
-    private void forEachPart(VersionPart last, PartConsumer consumer) throws SQLException {
+    private void forEachPart(VersionPart last, SqlConsumer<VersionPart> consumer) throws SQLException {
         if (last.isWhole()) {
             consumer.accept(last);
             return;

@@ -19,7 +19,6 @@ import dev.corrosion.store.sqlite.DatabaseBackup;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -175,24 +174,22 @@ final class SnapshotDatabase implements AutoCloseable {
 
     private static <T> T transaction(Connection connection, @Nullable Replica replica, Body<T> body)
             throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("BEGIN IMMEDIATE");
-            T result;
-            try {
-                result = body.run(connection);
-                statement.execute("COMMIT");
-            } catch (Throwable e) {
-                PlainSql.rollBackAfter(connection, e);
-                if (replica != null) {
-                    replica.rolledBack();
-                }
-                throw e;
-            }
+        PlainSql.execute(connection, "BEGIN IMMEDIATE");
+        T result;
+        try {
+            result = body.run(connection);
+            PlainSql.execute(connection, "COMMIT");
+        } catch (Throwable e) {
+            PlainSql.rollBackAfter(connection, e);
             if (replica != null) {
-                replica.committed();
+                replica.rolledBack();
             }
-            return result;
+            throw e;
         }
+        if (replica != null) {
+            replica.committed();
+        }
+        return result;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.corrosion.store.file;
 
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.Quietly;
 import dev.corrosion.internal.Ticks;
 import dev.corrosion.store.file.MainFile.State;
 import dev.corrosion.store.sqlite.ConnectionFactory;
@@ -260,7 +261,7 @@ final class PosixFileGuard implements FileGuard {
             if (areFilesInPlace() && before == restores) {
                 return connection;
             }
-            close(connection);
+            Quietly.close(connection);
             if (attempt == MAX_ATTEMPTS) {
                 throw new DatabaseClosedException(
                         "the file " + file + " or its WAL was deleted or replaced while the node was using it; see"
@@ -277,14 +278,6 @@ final class PosixFileGuard implements FileGuard {
         } catch (IOException e) {
             log.debug("Failed to check the files of {}: {}", file, e.toString());
             return false;
-        }
-    }
-
-    private void close(Connection connection) {
-        try {
-            connection.close();
-        } catch (SQLException e) {
-            log.debug("Failed to close a reader of {}: {}", file, e.toString());
         }
     }
 

@@ -5,11 +5,11 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.ParsedStatement;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
-import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,12 +146,7 @@ public final class Statements {
     }
 
     private static void read(ResultSet rows, Consumer<Row> action) throws SQLException {
-        ResultSetMetaData meta = rows.getMetaData();
-        List<String> columns = new ArrayList<>();
-        for (int i = 1; i <= meta.getColumnCount(); i++) {
-            columns.add(meta.getColumnLabel(i));
-        }
-        columns = List.copyOf(columns);
+        List<String> columns = PlainSql.columns(rows);
         while (rows.next()) {
             HeapMeter meter = new HeapMeter();
             @Nullable Object[] values = new @Nullable Object[columns.size()];

@@ -6,12 +6,15 @@ import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
+import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,7 +56,20 @@ public final class Certificates {
     private static final int EXTENSIONS_FIELD = 3;
     private static final int URI_NAME = 6;
 
+    private static final int SERIAL_BITS = 126;
+
     private Certificates() {}
+
+    /** Returns a random EC P-256 key. */
+    public static KeyPair newKey() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec(SecretKeys.CURVE), new SecureRandom());
+        return generator.generateKeyPair();
+    }
+
+    public static BigInteger newSerial() {
+        return new BigInteger(SERIAL_BITS, new SecureRandom()).add(BigInteger.ONE);
+    }
 
     /**
      * Contents of a certificate.

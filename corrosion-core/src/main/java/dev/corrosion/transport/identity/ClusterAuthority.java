@@ -3,14 +3,10 @@ package dev.corrosion.transport.identity;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
-import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
-import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -47,8 +43,6 @@ public final class ClusterAuthority {
      * distinguished by the key.
      */
     private static final X500Principal SUBJECT = new X500Principal("CN=Corrosion cluster");
-
-    private static final int SERIAL_BITS = 126;
 
     private final KeyPair key;
     private final X509Certificate certificate;
@@ -104,15 +98,12 @@ public final class ClusterAuthority {
         anchors.add(certificate);
         accepted.forEach(authority -> anchors.add(authority.certificate));
         try {
-            SecureRandom random = new SecureRandom();
-            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-            generator.initialize(new ECGenParameterSpec(SecretKeys.CURVE), random);
-            KeyPair pair = generator.generateKeyPair();
+            KeyPair pair = Certificates.newKey();
             Certificates.Leaf leaf = new Certificates.Leaf(
                     new X500Principal("CN=" + actorId),
                     ActorUri.of(actorId),
                     pair.getPublic(),
-                    new BigInteger(SERIAL_BITS, random).add(BigInteger.ONE),
+                    Certificates.newSerial(),
                     VALID_FROM,
                     Collections.max(List.of(VALID_UNTIL, now.plus(LEAF_VALIDITY))));
             X509Certificate issued = Certificates.leaf(leaf, SUBJECT, key.getPrivate());

@@ -4,6 +4,7 @@ import dev.corrosion.Row;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -90,16 +91,20 @@ public final class PlainSql {
         }
     }
 
+    /** Returns the names of the columns of a result. */
+    public static List<String> columns(ResultSet result) throws SQLException {
+        ResultSetMetaData meta = result.getMetaData();
+        List<String> columns = new ArrayList<>();
+        for (int i = 1; i <= meta.getColumnCount(); i++) {
+            columns.add(meta.getColumnLabel(i));
+        }
+        return List.copyOf(columns);
+    }
+
     /** Copies the current row of a result. */
     public static Row row(ResultSet result) throws SQLException {
-        List<String> columns = new ArrayList<>();
-        @Nullable Object[] values = new @Nullable Object[result.getMetaData().getColumnCount()];
-        for (int i = 0; i < values.length; i++) {
-            columns.add(result.getMetaData().getColumnLabel(i + 1));
-            Object value = result.getObject(i + 1);
-            values[i] = value instanceof Integer number ? Long.valueOf(number) : value;
-        }
-        return Row.of(columns, values);
+        List<String> columns = columns(result);
+        return Row.of(columns, SqlValues.readAll(result, 1, columns.size()).toArray());
     }
 
     public static PreparedStatement bind(PreparedStatement statement, @Nullable Object... parameters)
