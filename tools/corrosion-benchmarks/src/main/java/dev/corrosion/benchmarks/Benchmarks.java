@@ -1,6 +1,8 @@
 package dev.corrosion.benchmarks;
 
 import dev.corrosion.benchmarks.backup.BackupBenchmark;
+import dev.corrosion.benchmarks.calls.Caller;
+import dev.corrosion.benchmarks.calls.CallsBenchmark;
 import dev.corrosion.benchmarks.clients.ClientsBenchmark;
 import dev.corrosion.benchmarks.cost.CostBenchmark;
 import dev.corrosion.benchmarks.cost.CostNode;
@@ -8,6 +10,7 @@ import dev.corrosion.benchmarks.cost.CostOptions;
 import dev.corrosion.benchmarks.cost.HttpWriteBenchmark;
 import dev.corrosion.benchmarks.crowd.CrowdBenchmark;
 import dev.corrosion.benchmarks.crowd.CrowdNodes;
+import dev.corrosion.benchmarks.discovery.BesideConsulBenchmark;
 import dev.corrosion.benchmarks.discovery.ConsulApiBenchmark;
 import dev.corrosion.benchmarks.discovery.ConsulApiNode;
 import dev.corrosion.benchmarks.discovery.DiscoveryBenchmark;
@@ -24,6 +27,7 @@ import dev.corrosion.benchmarks.rolling.RollingServer;
 import dev.corrosion.benchmarks.simulation.RegionalBenchmark;
 import dev.corrosion.benchmarks.simulation.SimulateBenchmark;
 import dev.corrosion.benchmarks.simulation.SimulateOptions;
+import dev.corrosion.benchmarks.start.StartBenchmark;
 import dev.corrosion.benchmarks.store.StoreBenchmark;
 import dev.corrosion.benchmarks.store.StoreOptions;
 import dev.corrosion.benchmarks.subscription.SubscriptionBenchmark;
@@ -41,7 +45,7 @@ import java.util.List;
 public final class Benchmarks {
 
     private static final String HELP = """
-            usage: java -jar benchmarks.jar store|simulate|regional|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd [options]
+            usage: java -jar benchmarks.jar store|simulate|regional|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|calls|beside-consul|start [options]
 
             Prints the results as lines of the form "name: value", followed by a line for each target.
 
@@ -51,7 +55,8 @@ public final class Benchmarks {
             + SubscriptionOptions.HELP + "\n" + DiscoveryBenchmarkOptions.HELP + "\n" + ConsulApiBenchmark.HELP + "\n"
             + RollingOptions.HELP + "\n" + ClientsBenchmark.HELP + "\n"
             + BackupBenchmark.HELP + "\n" + CostOptions.HELP + "\n" + HttpWriteBenchmark.HELP + "\n"
-            + PostgresBenchmark.HELP + "\n" + CrowdBenchmark.HELP;
+            + PostgresBenchmark.HELP + "\n" + CrowdBenchmark.HELP + "\n" + CallsBenchmark.HELP + "\n"
+            + BesideConsulBenchmark.HELP + "\n" + StartBenchmark.HELP;
 
     private Benchmarks() {}
 
@@ -102,6 +107,16 @@ public final class Benchmarks {
                     Arguments.parse(options, given -> new CrowdBenchmark(given, report))
                             .run();
                 case CrowdNodes.COMMAND -> Answers.give(new CrowdNodes(Path.of(options.get(0))));
+                case "calls" ->
+                    Arguments.parse(options, given -> new CallsBenchmark(given, report))
+                            .run();
+                case Caller.COMMAND -> Answers.give(new Caller(Path.of(options.get(0))));
+                case "beside-consul" ->
+                    Arguments.parse(options, given -> new BesideConsulBenchmark(given, report))
+                            .run();
+                case "start" ->
+                    Arguments.parse(options, given -> new StartBenchmark(given, report))
+                            .run();
                 default -> throw new UsageException("unknown benchmark " + arguments.get(0));
             }
             return 0;

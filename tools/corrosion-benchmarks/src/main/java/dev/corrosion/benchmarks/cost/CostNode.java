@@ -21,7 +21,7 @@ public final class CostNode implements Answers.Answerer {
     /** Name of the internal subcommand. */
     public static final String COMMAND = "cost-node";
 
-    private static final String SCHEMA =
+    static final String SCHEMA =
             "CREATE TABLE item (id INTEGER NOT NULL PRIMARY KEY, name TEXT NOT NULL DEFAULT '', amount INTEGER);";
     private static final String INSERT = "INSERT INTO item VALUES (?, ?, ?)";
     private static final String TEXT = "some text of about sixty characters, as an address or a name";

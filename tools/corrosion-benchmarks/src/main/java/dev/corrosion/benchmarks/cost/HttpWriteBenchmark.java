@@ -4,6 +4,8 @@ import dev.corrosion.benchmarks.support.Arguments;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.ProcessGroup;
+import dev.corrosion.benchmarks.support.Program;
+import dev.corrosion.benchmarks.support.Programs;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.internal.Threads;
 import java.io.IOException;
@@ -14,13 +16,16 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,8 +38,10 @@ public final class HttpWriteBenchmark {
               --seconds N      duration of each measurement (default 20)
               --rates "N ..."  writes per second (default "20 200")
               --jvm "..."      options of the JVMs (default "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1")
+              --program "..."  command of an agent or application, with absolute paths, to measure instead of bare nodes
               cpu: CPU time of all three processes for each write, with what they would use without writes.
               write: from the request to its response. event: from the request to the line at a subscriber.
+              response-to-event: from the response to that line; negative if the line comes first.
             """;
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -43,18 +50,25 @@ public final class HttpWriteBenchmark {
     private static final int WARM_UP_RATE = 1000;
     private static final Pattern INSERTED = Pattern.compile("\"insert\",\\d+,\\[(\\d+),");
 
+    /** Arrival of a row at a subscriber. */
+    private record Arrival(long row, long nanoTime) {}
+
     private final int seconds;
     private final List<String> rates;
     private final List<String> jvm;
+    private final List<String> program;
     private final Report report;
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<String> ports = new ArrayList<>();
 
     /** Time of the request by the key of its row. */
-    private final Map<Long, Long> sent = new ConcurrentHashMap<>();
+    private final Map<Long, Long> sent = new HashMap<>();
 
-    private final ConcurrentLinkedQueue<Long> delays = new ConcurrentLinkedQueue<>();
+    /** Time of the response by the key of its row. */
+    private final Map<Long, Long> answered = new HashMap<>();
+
+    private final Queue<Arrival> arrivals = new ConcurrentLinkedQueue<>();
 
     /** Has a permit for each end of a first result, and for each change. */
     private final Semaphore events = new Semaphore(0);
@@ -65,40 +79,78 @@ public final class HttpWriteBenchmark {
         this.seconds = given.number("--seconds", 20, 1, 3600);
         this.rates = given.words("--rates", List.of("20", "200"));
         this.jvm = given.words("--jvm", List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        this.program = given.words("--program", List.of());
         this.report = report;
     }
 
     public void run() throws IOException, InterruptedException {
         report.environment();
         report.load();
-        try (ProcessGroup processes = new ProcessGroup("corrosion-http-write", jvm, PATIENCE)) {
+        if (program.isEmpty()) {
+            measureBareNodes();
+        } else {
+            measurePrograms();
+        }
+    }
 
+    private void measurePrograms() throws IOException, InterruptedException {
+        try (Programs programs = new Programs()) {
+            String schema = "--corrosion.schema.locations=file:" + programs.file("item.sql", CostNode.SCHEMA);
+            List<Program> nodes = new ArrayList<>();
+            for (int i = 0; i < NODES; i++) {
+                Program node = programs.node(
+                        program,
+                        schema,
+                        "--spring.application.name=items",
+                        "--server.address=127.0.0.1",
+                        "--server.port=0");
+                node.await("/v1/ready");
+                nodes.add(node);
+                ports.add(Integer.toString(node.port()));
+            }
+            measureRates(() -> Program.cpuNanos(nodes));
+        }
+    }
+
+    private void measureBareNodes() throws IOException, InterruptedException {
+        try (ProcessGroup processes = new ProcessGroup("corrosion-http-write", jvm, PATIENCE)) {
             for (int i = 0; i < NODES; i++) {
                 processes.join(CostNode.COMMAND);
                 ports.add(processes.ask(i, "serve"));
             }
             processes.askInTurn("members " + (NODES - 1));
-            write(WARM_UP_RATE, WARM_UP_WRITES);
-            for (int i = 1; i < NODES; i++) {
-                processes.ask(i, "rows " + rows);
-                subscribe(i);
-            }
-            awaitEvents(1);
-            for (String rate : rates) {
-                measure(processes, Integer.parseInt(rate));
-            }
+            measureRates(processes::cpuNanos);
         }
     }
 
-    private void measure(ProcessGroup processes, int rate) throws IOException, InterruptedException {
+    private void measureRates(LongSupplier cpuNanos) throws IOException, InterruptedException {
+        for (int i = 1; i < NODES; i++) {
+            subscribe(i);
+        }
+        awaitEvents(1);
+        write(WARM_UP_RATE, WARM_UP_WRITES);
+        awaitEvents(WARM_UP_WRITES);
+        for (String rate : rates) {
+            measure(cpuNanos, Integer.parseInt(rate));
+        }
+    }
+
+    private void measure(LongSupplier cpuNanos, int rate) throws IOException, InterruptedException {
         int count = rate * seconds;
-        delays.clear();
-        long before = processes.cpuNanos();
+        arrivals.clear();
+        long before = cpuNanos.getAsLong();
         Latencies writes = write(rate, count);
         awaitEvents(count);
-        report.line(rate + "/s cpu", "%.2f ms", (processes.cpuNanos() - before) / 1e6 / count);
+        report.line(rate + "/s cpu", "%.2f ms", (cpuNanos.getAsLong() - before) / 1e6 / count);
         writes.print(rate + "/s write", report);
-        new Latencies(delays.stream().mapToLong(Long::longValue).toArray()).print(rate + "/s event", report);
+        delaysSince(sent).print(rate + "/s event", report);
+        delaysSince(answered).print(rate + "/s response-to-event", report);
+    }
+
+    private Latencies delaysSince(Map<Long, Long> times) {
+        return new Latencies(arrivals.stream()
+                .mapToLong(arrival -> arrival.nanoTime() - Objects.requireNonNull(times.get(arrival.row())))
+                .toArray());
     }
 
     private Latencies write(int rate, int count) throws IOException, InterruptedException {
@@ -114,6 +166,7 @@ public final class HttpWriteBenchmark {
             sent.put(rows, begun);
             requireSuccess(client.send(request, HttpResponse.BodyHandlers.discarding()));
             took[i] = System.nanoTime() - begun;
+            answered.put(rows, begun + took[i]);
         }
         return new Latencies(took);
     }
@@ -132,7 +185,7 @@ public final class HttpWriteBenchmark {
                 long now = System.nanoTime();
                 Matcher inserted = INSERTED.matcher(line);
                 if (inserted.find()) {
-                    delays.add(now - sent.getOrDefault(Long.valueOf(inserted.group(1)), now));
+                    arrivals.add(new Arrival(Long.parseLong(inserted.group(1)), now));
                     events.release();
                 } else if (line.startsWith("{\"eoq\"")) {
                     events.release();

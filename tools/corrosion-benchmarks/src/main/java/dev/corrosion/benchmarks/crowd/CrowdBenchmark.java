@@ -5,15 +5,24 @@ import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.NodeProcess;
 import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.benchmarks.support.ProcessGroup;
+import dev.corrosion.benchmarks.support.Program;
+import dev.corrosion.benchmarks.support.Programs;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Usage;
 import dev.corrosion.benchmarks.support.UsageException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.springframework.util.StringUtils;
 
 /** Starts many real nodes in four processes, writes to them, and replaces one of the processes. */
 public final class CrowdBenchmark {
@@ -25,12 +34,15 @@ public final class CrowdBenchmark {
               --writes N       writes before and after the kill, one a second (default 60)
               --idle N         seconds of the idle measurement, and of the pause before it (default 20)
               --jvm OPTIONS    options of the four processes (default -Xmx4g -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
+              --consul PATH    Consul's program, to measure the start and idle cost of as many of its agents
 
-            CPU time and links are those of one node. A link counts at both of its ends.
+            CPU time, links and packets are those of one node. A link counts at both of its ends. The cost of the start includes
+            half of --idle after the cluster has formed. Packets are all that pass Linux's loopback, also those of other programs.
             """;
 
     private static final int PROCESSES = 4;
     private static final int SEED_NODES = 3;
+    private static final int CONSUL_SERVERS = 3;
     private static final Duration PATIENCE = Duration.ofMinutes(15);
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
@@ -38,6 +50,7 @@ public final class CrowdBenchmark {
     private final int writes;
     private final int idleSeconds;
     private final List<String> jvm;
+    private final Optional<Path> consul;
     private final Report report;
 
     public CrowdBenchmark(Arguments given, Report report) {
@@ -45,17 +58,41 @@ public final class CrowdBenchmark {
         this.writes = given.number("--writes", 60, 1, 3600);
         this.idleSeconds = given.number("--idle", 20, 1, 3600);
         this.jvm = given.words("--jvm", List.of("-Xmx4g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        this.consul = given.path("--consul");
         this.report = report;
         if (nodes % PROCESSES != 0) {
             throw new UsageException("--nodes must be a multiple of " + PROCESSES);
         }
     }
 
-    public void run() throws IOException {
+    public void run() throws IOException, InterruptedException {
         report.environment();
+        measureNodes();
+        if (consul.isPresent()) {
+            measureConsul(consul.get());
+        }
+    }
+
+    private void measureConsul(Path program) throws IOException, InterruptedException {
+        report.line("consul version", "%s", Programs.version(program.toString()));
+        try (Programs programs = new Programs()) {
+            long begun = System.nanoTime();
+            List<Program> agents = new ArrayList<>();
+            for (int i = 0; i < nodes; i++) {
+                agents.add(programs.consul(program, i < CONSUL_SERVERS ? CONSUL_SERVERS : 0, programs.freePort()));
+            }
+            for (Program agent : agents) {
+                agent.await("/v1/agent/members", body -> StringUtils.countOccurrencesOf(body, "\"Status\":1") == nodes);
+            }
+            report.elapsed("consul formed", begun);
+            measureCost("consul ", () -> agents.stream().map(Program::usage).toList());
+        }
+    }
+
+    private void measureNodes() throws IOException {
         try (ProcessGroup group = new ProcessGroup("crowd", jvm, PATIENCE)) {
             String fill = start(group);
-            idle(group);
+            measureCost("", group::usage);
             List<NodeProcess> running = new ArrayList<>(
                     IntStream.range(0, PROCESSES).mapToObj(group::node).toList());
             write("writes", running);
@@ -63,15 +100,17 @@ public final class CrowdBenchmark {
             long killed = System.nanoTime();
             running.remove(PROCESSES - 1).kill();
             awaitMembers(running);
-            reportTime("killed quarter down", killed);
+            report.elapsed("killed quarter down", killed);
 
             long restarted = System.nanoTime();
             NodeProcess replacement = group.start("replacement", PROCESSES, CrowdNodes.COMMAND);
             running.add(replacement);
             replacement.ask(fill, PATIENCE);
+            long lastStarted = System.nanoTime();
             replacement.ask("rows " + writes, PATIENCE);
             awaitMembers(running);
-            reportTime("quarter replaced", restarted);
+            report.elapsed("quarter replaced", restarted);
+            report.elapsed("quarter replaced, from its last start", lastStarted);
             write("writes after the replacement", running);
         }
     }
@@ -87,20 +126,35 @@ public final class CrowdBenchmark {
         String fill = "fill " + nodes / PROCESSES + " " + group.secret() + " " + seeds;
         group.askAll(fill);
         group.askAll("members " + nodes);
-        reportTime("formed", begun);
-        List<Usage> usage = group.usage();
-        report.line("start cpu", "%.2f s", cpuSeconds(usage));
-        report.line("start links", "%.1f", links(usage));
+        report.elapsed("formed", begun);
         return fill;
     }
 
-    private void idle(ProcessGroup group) {
+    /** Prints what the start of a cluster that has just formed has cost, and then what the idle cluster costs. */
+    private void measureCost(String prefix, Supplier<List<Usage>> usage) throws IOException {
+        Nodes.sleepUntil(System.nanoTime() + idleSeconds * SECOND / 2);
+        List<Usage> started = usage.get();
+        report.line(prefix + "start cpu", "%.2f s", cpuSeconds(started));
+
         Nodes.sleepUntil(System.nanoTime() + idleSeconds * SECOND);
-        List<Usage> before = group.usage();
+        List<Usage> before = usage.get();
+        double packets = loopbackPackets();
         Nodes.sleepUntil(System.nanoTime() + idleSeconds * SECOND);
-        List<Usage> after = group.usage();
-        report.line("idle cpu", "%.2f %%", 100 * (cpuSeconds(after) - cpuSeconds(before)) / idleSeconds);
-        report.line("idle links", "%.2f", links(after) - links(before));
+        report.line(prefix + "idle packets", "%.1f/s", (loopbackPackets() - packets) / idleSeconds / nodes);
+        List<Usage> after = usage.get();
+        report.line(prefix + "idle cpu", "%.2f %%", 100 * (cpuSeconds(after) - cpuSeconds(before)) / idleSeconds);
+        if (links(started) > 0) {
+            report.line(prefix + "start links", "%.1f", links(started));
+            report.line(prefix + "idle links", "%.2f", links(after) - links(before));
+        }
+    }
+
+    /** Returns the number of packets that have passed the loopback interface, or NaN on other systems than Linux. */
+    private static double loopbackPackets() throws IOException {
+        Path devices = Path.of("/proc/net/dev");
+        Matcher packets = Pattern.compile("\\blo:\\s*\\d+\\s+(\\d+)")
+                .matcher(Files.exists(devices) ? Files.readString(devices) : "");
+        return packets.find() ? Double.parseDouble(packets.group(1)) : Double.NaN;
     }
 
     private void write(String name, List<NodeProcess> running) {
@@ -131,9 +185,5 @@ public final class CrowdBenchmark {
                         .mapToLong(one -> one.counters().getOrDefault(CrowdNodes.LINKS, 0L))
                         .sum()
                 / nodes;
-    }
-
-    private void reportTime(String name, long since) {
-        report.line(name, "%.1f s", (double) (System.nanoTime() - since) / SECOND);
     }
 }

@@ -1,8 +1,11 @@
 package dev.corrosion.benchmarks.support;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +64,32 @@ public final class Arguments {
                 name,
                 ifAbsent,
                 value -> value.isBlank() ? List.of() : List.of(value.trim().split("\\s+")));
+    }
+
+    /** Returns the absolute path of a file or directory, which must exist if the option is given. */
+    public Optional<Path> path(String name) {
+        Optional<Path> path =
+                Optional.ofNullable(values.remove(name)).map(Path::of).map(Path::toAbsolutePath);
+        if (path.isPresent() && !Files.exists(path.get())) {
+            throw new UsageException(name + ": " + path.get() + " does not exist");
+        }
+        return path;
+    }
+
+    public Path requiredPath(String name) {
+        return path(name).orElseThrow(() -> new UsageException(name + " is required"));
+    }
+
+    /** Returns the choices that an option names by their {@code toString}, or all if the option is absent. */
+    public <T> List<T> choices(String name, List<T> all) {
+        List<String> known = all.stream().map(String::valueOf).toList();
+        List<String> chosen = words(name, known);
+        if (chosen.isEmpty() || !known.containsAll(chosen)) {
+            throw new UsageException(name + " must be one or more of " + String.join(" ", known));
+        }
+        return all.stream()
+                .filter(choice -> chosen.contains(String.valueOf(choice)))
+                .toList();
     }
 
     public <T> T value(String name, T ifAbsent, Function<String, T> reader) {

@@ -64,7 +64,7 @@ public final class NodeProcess implements AutoCloseable {
     static NodeProcess start(int index, Path directory, List<String> jvm, List<String> program, String subCommand)
             throws IOException {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(Programs.JAVA);
         command.addAll(jvm);
         command.addAll(program);
         command.add(subCommand);
@@ -152,7 +152,7 @@ public final class NodeProcess implements AutoCloseable {
             throw died(null);
         }
         if (answer != null && answer.startsWith(FAILURE)) {
-            throw new BenchmarkException("node " + index + ": " + answer.substring(FAILURE.length()) + said());
+            throw new BenchmarkException("node " + index + ": " + answer.substring(FAILURE.length()) + endOf(log));
         }
         return answer;
     }
@@ -170,7 +170,7 @@ public final class NodeProcess implements AutoCloseable {
 
     public BenchmarkException silent(Duration timeout) {
         return new BenchmarkException(
-                "node " + index + " did not respond within " + timeout.toSeconds() + " s" + said());
+                "node " + index + " did not respond within " + timeout.toSeconds() + " s" + endOf(log));
     }
 
     private BenchmarkException died(@Nullable IOException cause) {
@@ -181,10 +181,10 @@ public final class NodeProcess implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         return new BenchmarkException(
-                "node " + index + " (process " + process.pid() + ") has ended" + status + said(), cause);
+                "node " + index + " (process " + process.pid() + ") has ended" + status + endOf(log), cause);
     }
 
-    private String said() {
+    static String endOf(Path log) {
         try {
             List<String> lines = Files.readAllLines(log);
             return lines.isEmpty()
@@ -210,7 +210,7 @@ public final class NodeProcess implements AutoCloseable {
         try {
             if (!process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new BenchmarkException(
-                        "node " + index + " did not end within " + timeout.toSeconds() + " s" + said());
+                        "node " + index + " did not end within " + timeout.toSeconds() + " s" + endOf(log));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -24,6 +24,11 @@ public final class Report {
         out.flush();
     }
 
+    /** Prints the seconds since a time of {@link System#nanoTime}. */
+    public void elapsed(String name, long since) {
+        line(name, "%.1f s", (System.nanoTime() - since) / 1e9);
+    }
+
     /** Prints the Java version, operating system and number of processors. */
     public void environment() {
         line(

@@ -20,7 +20,6 @@ import java.util.stream.Collectors;
  */
 public record Usage(long nanoTime, long cpuNanos, long residentBytes, Map<String, Long> counters) {
 
-    private static final String RESIDENT = "VmRSS:";
     private static final int KIB = 1024;
 
     public static Usage now(Map<String, Long> counters) {
@@ -29,14 +28,19 @@ public record Usage(long nanoTime, long cpuNanos, long residentBytes, Map<String
     }
 
     public static long residentBytes(String process) {
+        return status(process, "VmRSS:") * KIB;
+    }
+
+    /** Returns a number from Linux's status of a process, or 0 on other systems. */
+    static long status(String process, String field) {
         Path status = Path.of("/proc", process, "status");
         if (!Files.isReadable(status)) {
             return 0;
         }
         try {
             return Files.readAllLines(status).stream()
-                    .filter(line -> line.startsWith(RESIDENT))
-                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) * KIB)
+                    .filter(line -> line.startsWith(field))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
                     .findFirst()
                     .orElse(0);
         } catch (IOException e) {

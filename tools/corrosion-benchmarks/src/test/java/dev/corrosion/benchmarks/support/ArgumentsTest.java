@@ -35,6 +35,23 @@ class ArgumentsTest {
         assertThat(StoreOptions.parse(List.of("--only", "heap")).only()).containsExactly("heap");
     }
 
+    @Test
+    void acceptsOnlyKnownChoices() {
+        List<Integer> all = List.of(1, 2, 3);
+        List<Integer> chosen = Arguments.parse(List.of("--only", "3 1"), given -> given.choices("--only", all));
+        assertThat(chosen).containsExactly(1, 3);
+        assertThatExceptionOfType(UsageException.class)
+                .isThrownBy(() -> Arguments.parse(List.of("--only", "4"), given -> given.choices("--only", all)))
+                .withMessage("--only must be one or more of 1 2 3");
+    }
+
+    @Test
+    void rejectsMissingProgram() {
+        assertThatExceptionOfType(UsageException.class)
+                .isThrownBy(() -> Arguments.parse(List.of("--consul", "absent"), given -> given.path("--consul")))
+                .withMessageEndingWith("absent does not exist");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -1,6 +1,5 @@
-package dev.corrosion.benchmarks.discovery;
+package dev.corrosion.benchmarks.support;
 
-import dev.corrosion.benchmarks.support.BenchmarkException;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -8,49 +7,63 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.springframework.util.StringUtils;
 
 /** HTTP/1.1 on loopback. The JDK's client would take more processor time than the server that it measures. */
-final class HttpConnection implements AutoCloseable {
+public final class HttpConnection implements AutoCloseable {
 
-    private static final int TIMEOUT_MILLIS = 120_000;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /** @param index the header {@code X-Consul-Index} */
-    record Response(String index, String body) {}
+    /** Response whose index is the header {@code X-Consul-Index}. */
+    public record Response(String index, String body) {}
 
     private final Socket socket;
     private final InputStream in;
 
-    HttpConnection(int port) throws IOException {
+    public HttpConnection(int port) throws IOException {
+        this(port, TIMEOUT);
+    }
+
+    public HttpConnection(int port, Duration timeout) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
         in = new BufferedInputStream(socket.getInputStream(), 1 << 16);
     }
 
-    Response get(String path) throws IOException {
+    /** Returns the body of the response to a GET on a connection of its own. */
+    public static String fetch(int port, String path) throws IOException {
+        try (HttpConnection connection = new HttpConnection(port)) {
+            return connection.get(path).body();
+        }
+    }
+
+    public Response get(String path) throws IOException {
         send("GET", path, "");
         return receive();
     }
 
-    /** @param body ASCII */
-    void send(String method, String path, String body) throws IOException {
-        String request = method + " /v1/" + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length()
+    /** Sends a request, whose body must be ASCII. */
+    public void send(String method, String path, String body) throws IOException {
+        String request = method + " " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length()
                 + "\r\n\r\n" + body;
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     }
 
-    Response receive() throws IOException {
+    /** Reads a response, and throws unless its status is 200. */
+    public Response receive() throws IOException {
         String status = line();
         String index = "";
         String length = "";
         for (String header = line(); !header.isEmpty(); header = line()) {
             String value = header.substring(header.indexOf(' ') + 1);
-            index = header.startsWith("x-consul-index:") ? value : index;
-            length = header.startsWith("content-length:") ? value : length;
+            index = StringUtils.startsWithIgnoreCase(header, "x-consul-index:") ? value : index;
+            length = StringUtils.startsWithIgnoreCase(header, "content-length:") ? value : length;
         }
         String body = length.isEmpty() ? chunks() : text(Integer.parseInt(length));
         if (!status.startsWith("HTTP/1.1 200")) {
-            throw new BenchmarkException("a node answered " + status + ": " + body);
+            throw new IOException("the server answered " + status + ": " + body);
         }
         return new Response(index, body);
     }
@@ -74,7 +87,7 @@ final class HttpConnection implements AutoCloseable {
         StringBuilder line = new StringBuilder();
         for (int c = in.read(); c != '\n'; c = in.read()) {
             if (c < 0) {
-                throw new EOFException("a node closed the connection");
+                throw new EOFException("the server closed the connection");
             }
             line.append((char) c);
         }
