@@ -68,8 +68,8 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     /** Subscription to the changes of the rows; null while the registry is closed. Guarded by this. */
     private Disposable.@Nullable Swap watch;
 
-    /** {@link System#nanoTime} before which no restoration begins. */
-    private volatile long pausedUntil = System.nanoTime();
+    /** {@link System#nanoTime} at which the last restoration ended; null while one runs. */
+    private volatile @Nullable Long restoredAt = System.nanoTime();
 
     private volatile @Nullable LiveCatalog catalog;
 
@@ -312,14 +312,20 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         subscription.update(reconciler.watch(rows::changes, RESUBSCRIBE_DELAY, change -> restoreLater()));
     }
 
-    private void restoreLater() {
-        reconciler.compareLater(null, Duration.ofNanos(Math.max(0, pausedUntil - System.nanoTime())));
+    private synchronized void restoreLater() {
+        Long since = restoredAt;
+        long pause = (instances.size() - 1) * PAUSE_FOR_INSTANCE.toNanos();
+        long passed = since == null ? 0 : System.nanoTime() - since;
+        reconciler.compareLater(null, Duration.ofNanos(Math.max(0, pause - passed)));
     }
 
     void restoreRows() {
-        int others = Math.max(0, registrations(Phase.REGISTERED).size() - 1);
-        pausedUntil = System.nanoTime() + others * PAUSE_FOR_INSTANCE.toNanos();
-        rows.restore();
+        restoredAt = null;
+        try {
+            rows.restore();
+        } finally {
+            restoredAt = System.nanoTime();
+        }
     }
 
     /**
