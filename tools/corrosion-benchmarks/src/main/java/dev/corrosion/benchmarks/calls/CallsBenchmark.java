@@ -42,6 +42,7 @@ public final class CallsBenchmark {
     private static final int RATE = 100;
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1) / RATE;
     private static final int FAULT_LEAD_MILLIS = 50;
+    private static final int MAX_FIRST_CALLS = 60;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final List<String> JVM = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
 
@@ -146,8 +147,12 @@ public final class CallsBenchmark {
     private void play(String client, Scenario scenario, int port, List<Instance> instances)
             throws IOException, InterruptedException {
         String path = "/" + client + "/" + scenario;
-        // The first call loads many classes. Calls at the full rate would pile up behind it.
-        HttpConnection.fetch(port, path + "/first");
+        // The first calls load many classes and may miss the deadline. Calls at the full rate would pile up.
+        for (int attempt = 1; !call(port, "GET", path + "/first"); attempt++) {
+            if (attempt == MAX_FIRST_CALLS) {
+                throw new IOException("No call of " + path + " succeeded, although all instances are healthy");
+            }
+        }
         int warmUpCalls = scenario == scenarios.get(0) ? calls : calls / 4;
         send(port, scenario.method, path + "/warm-", warmUpCalls).forEach(CompletableFuture::join);
         for (Instance instance : instances.subList(0, scenario.faultyInstances)) {
