@@ -40,6 +40,8 @@ final class SessionHandler extends SimpleChannelInboundHandler<ByteBuf> implemen
     /** Bytes at the start of a call that contain its id. */
     private static final int HEAD = 128;
 
+    private static final int CHUNK = 8192;
+
     /** Heap for the objects of a decoded value, however short it is. */
     private static final int VALUE_BYTES = 80;
 
@@ -123,11 +125,17 @@ final class SessionHandler extends SimpleChannelInboundHandler<ByteBuf> implemen
         long values = 0;
         boolean quoted = false;
         boolean escaped = false;
-        for (int i = line.readerIndex(); i < line.writerIndex(); i++) {
-            byte next = line.getByte(i);
-            quoted ^= next == '"' && !escaped;
-            escaped = next == '\\' && !escaped;
-            values += next == ',' && !quoted ? 1 : 0;
+        // Each access to a ByteBuf is checked. Reading a large call byte by byte would hold up the event loop.
+        byte[] chunk = new byte[Math.min(CHUNK, line.readableBytes())];
+        for (int from = line.readerIndex(); from < line.writerIndex(); from += chunk.length) {
+            int length = Math.min(chunk.length, line.writerIndex() - from);
+            line.getBytes(from, chunk, 0, length);
+            for (int i = 0; i < length; i++) {
+                byte next = chunk[i];
+                quoted ^= next == '"' && !escaped;
+                escaped = next == '\\' && !escaped;
+                values += next == ',' && !quoted ? 1 : 0;
+            }
         }
         return (long) RequestBody.DECODING * line.readableBytes() + values * VALUE_BYTES;
     }
