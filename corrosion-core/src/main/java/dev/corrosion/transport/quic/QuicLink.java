@@ -20,7 +20,6 @@ import dev.corrosion.transport.quic.socket.ChannelOperations;
 import dev.corrosion.transport.quic.socket.ErrorCode;
 import dev.corrosion.transport.quic.socket.EventLoops;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionPathStats;
@@ -32,7 +31,6 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -64,9 +62,6 @@ final class QuicLink implements FrameSink {
 
     /** Time after which a silent peer is considered lost, as a multiple of the connect timeout. */
     private static final int SILENCE_PER_CONNECT_TIMEOUT = 2;
-
-    /** Maximum length of the reason with which a link is closed. */
-    private static final int MAX_REASON_BYTES = 512;
 
     private static final Logger log = LoggerFactory.getLogger(QuicLink.class);
 
@@ -531,9 +526,7 @@ final class QuicLink implements FrameSink {
         if (dialled != null && reader == null) {
             return channel.close();
         }
-        byte[] text = reason.getBytes(StandardCharsets.UTF_8);
-        return channel.close(
-                true, code.code(), Unpooled.copiedBuffer(text, 0, Math.min(text.length, MAX_REASON_BYTES)));
+        return channel.close(true, code.code(), CloseReason.encode(reason));
     }
 
     /** Called when the connection could not be opened. */
@@ -574,9 +567,9 @@ final class QuicLink implements FrameSink {
             node.refusals().reportRefusedBy(remote(), remoteNode(), TlsAlert.explain(TlsAlert.of(error)));
         } else if (byApplication && error == ErrorCode.REFUSED.code()) {
             refused = true;
-            node.refusals().reportRefusedBy(remote(), remoteNode(), printable(reason));
+            node.refusals().reportRefusedBy(remote(), remoteNode(), CloseReason.printable(reason));
         } else {
-            log.debug("{} closed the link: error {} {}", remote(), error, printable(reason));
+            log.debug("{} closed the link: error {} {}", remote(), error, CloseReason.printable(reason));
         }
         // Netty would wait for the draining period, in which everything that is sent is lost.
         close(ErrorCode.NORMAL, "");
@@ -596,11 +589,5 @@ final class QuicLink implements FrameSink {
         }
         exchanges.close(new IOException("the link to " + remote() + " was closed"));
         owner.onClosed(this);
-    }
-
-    /** Replaces control characters, since the text is logged. */
-    private static String printable(byte[] reason) {
-        String text = new String(reason, 0, Math.min(reason.length, MAX_REASON_BYTES), StandardCharsets.UTF_8);
-        return text.replaceAll("\\p{C}", "?");
     }
 }
