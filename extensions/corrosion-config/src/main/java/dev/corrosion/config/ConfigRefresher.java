@@ -104,10 +104,11 @@ final class ConfigRefresher implements SmartLifecycle {
         if (updates != null && subscription == null) {
             Scheduler thread = Pool.scheduler("corrosion-config", 1);
             Disposable.Composite all = Disposables.composite();
+            // The first renewal must precede the first change, or it would retry a rejected change at once.
+            all.add(thread.schedulePeriodically(this::renew, 0, RejectionReport.RENEWAL.toSeconds(), TimeUnit.SECONDS));
             if (followsTable) {
                 selections.forEach(selection -> all.add(follow(selection, thread)));
             }
-            all.add(thread.schedulePeriodically(this::renew, 0, RejectionReport.RENEWAL.toSeconds(), TimeUnit.SECONDS));
             all.add(thread);
             subscription = all;
         }
@@ -206,7 +207,7 @@ final class ConfigRefresher implements SmartLifecycle {
     private void applyTable() {
         synchronized (updating) {
             Map<String, List<Entry>> rows = read();
-            if (mustRetry || !rows.equals(tried)) {
+            if (!rows.equals(tried)) {
                 update(rows, Events.IF_CHANGED);
             }
         }

@@ -3,6 +3,7 @@ package dev.corrosion.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import jakarta.validation.constraints.AssertTrue;
 import java.nio.file.Path;
@@ -84,9 +85,16 @@ class RollbackTests {
         fleet.set("pool.size=3");
         await().untilAsserted(() ->
                 assertThat(fleet.rejections()).singleElement().asString().endsWith("which is retried"));
+
+        // The row of another application is no reason to try the change again before the bean had time to recover.
+        fleet.peer.write(Statement.of("INSERT INTO config (application, key, value) VALUES ('stock', 'a', 'b')"));
+        Statement otherRow = Statement.of("SELECT 1 FROM config WHERE application = 'stock'");
+        await().until(() -> !app.getBean(Corrosion.class).query(otherRow).isEmpty());
+
         fleet.set("pool.size=4");
-        await().until(() -> fleet.rejections().isEmpty());
-        assertThat(beans.effects).endsWith("size 4");
+        await().until(() ->
+                beans.effects.contains("size 4") && fleet.rejections().isEmpty());
+        assertThat(beans.effects).containsExactly("created", "size 2", "size 3", "size 2", "size 4");
     }
 
     @Test
