@@ -232,8 +232,11 @@ class PageBrowserIT {
         tab.navigate(tab.evaluate("document.querySelector('#console').href").asString());
 
         // Evaluation fails while the browser changes the page.
-        await().ignoreExceptions().until(() -> tab.text("#view").contains("Read-only"));
+        await().ignoreExceptions().until(() -> tab.text("#view").contains("stock"));
         assertThat(tab.text("#self")).startsWith("gateway");
+
+        tab.click("a[href='#overview']");
+        await().until(() -> tab.text("#view").contains("Read-only"));
     }
 
     @Test
