@@ -39,6 +39,7 @@ class ClusterIT {
     private static final int RACES = 20;
     private static final String COUNTED = "SELECT item FROM counts";
     private static final int ORDERS = 50;
+    private static final String ONE_TEA = "{\"item\": \"tea\", \"quantity\": 1}";
     private static final String SHIPPERS = "SELECT DISTINCT shipped_by FROM shipments WHERE item = 'tea'";
     private static final Pattern SHIPPED_TEA = Pattern.compile("Order (tea-\\S+) is shipped");
 
@@ -217,7 +218,12 @@ class ClusterIT {
 
         ids.addAll(order(ORDERS));
         two.kill();
-        ids.addAll(order(ORDERS));
+        for (int i = 0; i < ORDERS; i++) {
+            // An order can fail until the crash is detected. A client then sends the order again with the same ID.
+            String id = "tea-after-crash-" + i;
+            await().until(() -> gateway.statusOfPut("/orders/" + id, ONE_TEA).join() == 200);
+            ids.add(id);
+        }
 
         await().untilAsserted(() -> assertThat(shippedOrders(gateway)).containsAll(ids));
         two = SampleNode.start(directory, "stock-2", "stock", SECRET, List.of(gateway.clusterAddress()))
@@ -234,7 +240,7 @@ class ClusterIT {
         Set<String> ids = new HashSet<>();
         for (int i = 0; i < count; i++) {
             String id = "tea-" + UUID.randomUUID();
-            gateway.put("/orders/" + id, "{\"item\": \"tea\", \"quantity\": 1}");
+            gateway.put("/orders/" + id, ONE_TEA);
             ids.add(id);
         }
         return ids;

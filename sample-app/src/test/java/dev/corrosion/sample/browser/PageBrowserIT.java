@@ -285,7 +285,12 @@ class PageBrowserIT {
         assertThat(tab.text("#news")).contains("stock-2 is down");
         await().until(() -> !tab.text("#orders").contains("not shipped yet"));
         await().until(() -> share("stock-1") == 100);
-        assertThat(tab.text("#tally")).endsWith(", 0 failed");
+
+        // Until the crash is detected, a call may fail: a request that may have arrived is not sent to the last
+        // instance.
+        int failedUntilDetection = failedCallsAfterNextSecond();
+        tab.ignoreErrors("500 (Internal Server Error)");
+        assertThat(failedCallsAfterNextSecond()).isEqualTo(failedUntilDetection);
         tab.screenshot(TARGET.resolve("page-down.png"));
         tab.prefer("dark");
         assertThat(tab.checkAccessibility().get("violations")).isEmpty();
@@ -300,6 +305,13 @@ class PageBrowserIT {
     private int share(String instance) {
         String digits = tab.text("#calls-" + instance + " .share").replaceAll("\\D", "");
         return digits.isEmpty() ? -1 : Integer.parseInt(digits);
+    }
+
+    /** Waits until the page updates its figures, and returns the number of all calls that have failed. */
+    private int failedCallsAfterNextSecond() {
+        tab.evaluate("document.querySelector('#tally').textContent = ''");
+        String tally = await().until(() -> tab.text("#tally"), text -> !text.isEmpty());
+        return Integer.parseInt(tally.replaceAll(".*, (\\d+) failed", "$1"));
     }
 
     private List<String> states() {
