@@ -160,6 +160,8 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         try {
             CorrosionNode node = new CorrosionNode(context, seeds, subscriptions, state, policy);
             node.start(state);
+            // Until this node is a member in SQL, the views would take its instances for those of an unknown node.
+            context.host().await(node.membership.started(), Duration.ofSeconds(5));
             return node;
         } catch (Throwable e) {
             subscriptions.close(); // their journal is a separate file
@@ -268,12 +270,6 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
                 options.name(),
                 actorId(),
                 context.transport().address());
-    }
-
-    /** Waits until this node is a member in SQL, too. The views would take its instances for those of an unknown node. */
-    CorrosionNode awaitStart() {
-        context.host().await(membership.started(), Duration.ofSeconds(5));
-        return this;
     }
 
     @Override

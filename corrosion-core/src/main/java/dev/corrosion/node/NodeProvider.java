@@ -37,13 +37,12 @@ public final class NodeProvider implements CorrosionProvider {
 
     @Override
     public Corrosion open(CorrosionOptions options) {
-        return CorrosionNode.open(options, SnapshotPolicy.DEFAULT, host).awaitStart();
+        return CorrosionNode.open(options, SnapshotPolicy.DEFAULT, host);
     }
 
     /** Opens a node that finds its peers in a registry, and is listed there until it is closed. */
     public Corrosion open(CorrosionOptions options, SeedRegistry registry) {
-        Corrosion node = CorrosionNode.open(options, SnapshotPolicy.DEFAULT, host, registry)
-                .awaitStart();
+        Corrosion node = CorrosionNode.open(options, SnapshotPolicy.DEFAULT, host, registry);
         registry.register(node.status().address());
         return node;
     }

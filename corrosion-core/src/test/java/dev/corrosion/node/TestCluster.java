@@ -69,7 +69,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     Corrosion start(CorrosionOptions.Builder options, SnapshotPolicy policy, Host host) {
-        Corrosion node = CorrosionNode.open(options.build(), policy, host).awaitStart();
+        Corrosion node = CorrosionNode.open(options.build(), policy, host);
         nodes.add(node);
         return node;
     }
