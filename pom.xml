@@ -36,6 +36,7 @@
     <module>libraries/corrosion-bom</module>
     <module>libraries/corrosion-api</module>
     <module>libraries/corrosion-common</module>
+    <module>libraries/corrosion-parser</module>
     <module>corrosion-core</module>
     <module>libraries/corrosion-client</module>
     <module>corrosion-spring-boot-starter</module>
@@ -83,7 +84,7 @@
     <palantir-java-format.version>2.80.0</palantir-java-format.version>
     <maven-compiler-plugin.version>3.14.1</maven-compiler-plugin.version>
     <maven-jar-plugin.version>3.4.1</maven-jar-plugin.version>
-    <maven-shade-plugin.version>3.6.1</maven-shade-plugin.version>
+    <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
     <blockhound.version>1.0.15.RELEASE</blockhound.version>
     <maven-surefire-plugin.version>3.5.4</maven-surefire-plugin.version>
@@ -128,6 +129,11 @@
       <dependency>
         <groupId>dev.corrosion</groupId>
         <artifactId>corrosion-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.corrosion</groupId>
+        <artifactId>corrosion-parser</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -211,11 +217,6 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.antlr</groupId>
-        <artifactId>antlr4-runtime</artifactId>
-        <version>${antlr4.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>
@@ -348,22 +349,6 @@
           </executions>
         </plugin>
         <plugin>
-          <groupId>org.antlr</groupId>
-          <artifactId>antlr4-maven-plugin</artifactId>
-          <version>${antlr4.version}</version>
-          <executions>
-            <execution>
-              <goals>
-                <goal>antlr4</goal>
-              </goals>
-              <configuration>
-                <listener>false</listener>
-                <visitor>true</visitor>
-              </configuration>
-            </execution>
-          </executions>
-        </plugin>
-        <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>${spotless.version}</version>
@@ -455,12 +440,6 @@
         <dependency>
           <groupId>org.junit.platform</groupId>
           <artifactId>junit-platform-launcher</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <!-- With "test -am", a module gets the classes of the core instead of its jar, which has its own copy. -->
-          <groupId>org.antlr</groupId>
-          <artifactId>antlr4-runtime</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>
@@ -599,7 +578,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/antlr4/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CheckOptionalEmptiness=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CheckOptionalEmptiness=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
                 </compilerArgs>
                 <annotationProcessorPaths combine.children="append">
                   <path>

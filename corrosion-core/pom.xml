@@ -24,6 +24,10 @@
       <artifactId>corrosion-common</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-parser</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
     </dependency>
@@ -60,12 +64,6 @@
       <artifactId>netty-codec-native-quic</artifactId>
       <classifier>windows-x86_64</classifier>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <!-- Copied into the jar under another package, and not passed on: a generated parser needs the version that generated it. -->
-      <groupId>org.antlr</groupId>
-      <artifactId>antlr4-runtime</artifactId>
-      <optional>true</optional>
     </dependency>
 
     <dependency>
@@ -128,51 +126,5 @@
         </includes>
       </resource>
     </resources>
-    <plugins>
-      <plugin>
-        <groupId>org.antlr</groupId>
-        <artifactId>antlr4-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <!-- The jar of an earlier build has ANTLR already. -->
-          <forceCreation>true</forceCreation>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-shade-plugin</artifactId>
-        <version>${maven-shade-plugin.version}</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <artifactSet>
-                <includes>
-                  <include>org.antlr:antlr4-runtime</include>
-                </includes>
-              </artifactSet>
-              <filters>
-                <filter>
-                  <artifact>org.antlr:antlr4-runtime</artifact>
-                  <excludes>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-              <relocations>
-                <relocation>
-                  <pattern>org.antlr.v4.runtime</pattern>
-                  <shadedPattern>dev.corrosion.shaded.antlr</shadedPattern>
-                </relocation>
-              </relocations>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 </project>

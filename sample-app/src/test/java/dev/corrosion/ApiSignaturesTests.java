@@ -97,7 +97,6 @@ class ApiSignaturesTests {
         return type.getModifiers().contains(JavaModifier.PUBLIC)
                 && !type.isAnnotatedWith(Internal.class)
                 && !type.getPackage().isAnnotatedWith(Internal.class)
-                && !type.getPackageName().equals("dev.corrosion.query.grammar") // generated
                 && type.getEnclosingClass().map(ApiSignaturesTests::isApi).orElse(true);
     }
 

@@ -2,13 +2,13 @@ package dev.corrosion.query.plan;
 
 import dev.corrosion.query.grammar.SQLiteParser.Function_callContext;
 import dev.corrosion.query.grammar.SQLiteParser.Order_by_stmtContext;
+import dev.corrosion.shaded.antlr.tree.ParseTree;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.antlr.v4.runtime.tree.ParseTree;
 
 /** Detects aggregate functions. */
 final class Aggregates {

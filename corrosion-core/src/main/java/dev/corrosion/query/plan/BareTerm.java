@@ -5,8 +5,8 @@ import dev.corrosion.query.grammar.SQLiteParser.Primary_functionContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_literalContext;
 import dev.corrosion.query.grammar.SQLiteParser.Relation_collateContext;
 import dev.corrosion.query.grammar.SQLiteParser.Relation_signContext;
+import dev.corrosion.shaded.antlr.ParserRuleContext;
 import java.util.Set;
-import org.antlr.v4.runtime.ParserRuleContext;
 
 /**
  * Term of ORDER BY or GROUP BY without its COLLATE clauses, as SQLite sees it when it checks for the number or name of

@@ -9,6 +9,7 @@ import dev.corrosion.query.grammar.SQLiteParser.Primary_parameterContext;
 import dev.corrosion.query.grammar.SQLiteParser.Relation_signContext;
 import dev.corrosion.query.plan.Equality.Constant;
 import dev.corrosion.query.plan.Expressions.ResolvedColumn;
+import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.antlr.v4.runtime.ParserRuleContext;
 
 /** Finds conditions in the WHERE clause by which changes can be routed to a query. */
 final class Equalities {

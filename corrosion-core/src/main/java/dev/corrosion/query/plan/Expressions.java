@@ -7,6 +7,7 @@ import dev.corrosion.query.grammar.SQLiteParser.Predicate_relationContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_parenthesesContext;
 import dev.corrosion.query.grammar.SQLiteParser.Relation_primaryContext;
+import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlToken.Kind;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.antlr.v4.runtime.ParserRuleContext;
 
 /** Analyses expressions in the syntax tree of a query. */
 final class Expressions {

@@ -4,13 +4,13 @@ import dev.corrosion.query.grammar.SQLiteParser.Join_clauseContext;
 import dev.corrosion.query.grammar.SQLiteParser.Join_constraintContext;
 import dev.corrosion.query.grammar.SQLiteParser.Named_tableContext;
 import dev.corrosion.query.grammar.SQLiteParser.Table_or_subqueryContext;
+import dev.corrosion.shaded.antlr.tree.ParseTree;
 import dev.corrosion.sql.SqlNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.antlr.v4.runtime.tree.ParseTree;
 
 /** Reads the tables of a FROM clause. */
 final class FromClause {

@@ -7,6 +7,8 @@ import dev.corrosion.query.grammar.SQLiteParser.Primary_literalContext;
 import dev.corrosion.query.grammar.SQLiteParser.Result_columnContext;
 import dev.corrosion.query.plan.Expressions.ResolvedColumn;
 import dev.corrosion.query.plan.SelectParts.Output;
+import dev.corrosion.shaded.antlr.ParserRuleContext;
+import dev.corrosion.shaded.antlr.tree.ParseTree;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
@@ -20,8 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.antlr.v4.runtime.ParserRuleContext;
-import org.antlr.v4.runtime.tree.ParseTree;
 
 /** Reads the GROUP BY clause, and checks whether the groups alone determine the result. */
 final class Grouping {

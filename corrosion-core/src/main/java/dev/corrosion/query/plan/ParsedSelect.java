@@ -3,18 +3,18 @@ package dev.corrosion.query.plan;
 import dev.corrosion.query.grammar.SQLiteLexer;
 import dev.corrosion.query.grammar.SQLiteParser;
 import dev.corrosion.query.grammar.SQLiteParser.ParseContext;
+import dev.corrosion.shaded.antlr.BaseErrorListener;
+import dev.corrosion.shaded.antlr.CharStreams;
+import dev.corrosion.shaded.antlr.CommonTokenStream;
+import dev.corrosion.shaded.antlr.ParserRuleContext;
+import dev.corrosion.shaded.antlr.RecognitionException;
+import dev.corrosion.shaded.antlr.Recognizer;
+import dev.corrosion.shaded.antlr.misc.ParseCancellationException;
+import dev.corrosion.shaded.antlr.tree.ParseTree;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.util.ArrayList;
 import java.util.List;
-import org.antlr.v4.runtime.BaseErrorListener;
-import org.antlr.v4.runtime.CharStreams;
-import org.antlr.v4.runtime.CommonTokenStream;
-import org.antlr.v4.runtime.ParserRuleContext;
-import org.antlr.v4.runtime.RecognitionException;
-import org.antlr.v4.runtime.Recognizer;
-import org.antlr.v4.runtime.misc.ParseCancellationException;
-import org.antlr.v4.runtime.tree.ParseTree;
 import org.jspecify.annotations.Nullable;
 
 /**

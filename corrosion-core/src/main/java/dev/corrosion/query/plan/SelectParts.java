@@ -9,6 +9,7 @@ import dev.corrosion.query.grammar.SQLiteParser.Select_coreContext;
 import dev.corrosion.query.grammar.SQLiteParser.Select_stmtContext;
 import dev.corrosion.query.grammar.SQLiteParser.SubqueryContext;
 import dev.corrosion.query.plan.Expressions.ResolvedColumn;
+import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
@@ -19,7 +20,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.antlr.v4.runtime.ParserRuleContext;
 import org.jspecify.annotations.Nullable;
 
 /**
