@@ -52,7 +52,6 @@
     <module>tools/corrosion-agent</module>
     <module>tools/corrosion-distribution</module>
     <module>sample-app</module>
-    <module>tools/corrosion-benchmarks</module>
   </modules>
 
   <properties>
@@ -99,9 +98,10 @@
     <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
     <gpg.skip>true</gpg.skip>
 
-    <!-- Tests with the tag "long", "nightly", "browser" or "benchmark" are left out, unless the profile of that name runs them alone. -->
+    <maven.test.skip>false</maven.test.skip>
+    <!-- Tests with the tag "medium", "long", "nightly", "browser" or "benchmark" are left out, unless the profile of that name runs them alone. -->
     <test.groups/>
-    <test.excluded-groups>long,nightly,browser,benchmark</test.excluded-groups>
+    <test.excluded-groups>medium,long,nightly,browser,benchmark</test.excluded-groups>
     <!-- Limits that only a hanging test reaches: for each method, and for each JVM, in case it ignores the interrupt. -->
     <test.timeout>20m</test.timeout>
     <test.fork-seconds>2400</test.fork-seconds>
@@ -112,11 +112,13 @@
     <!-- With false, each test class is printed with its time, and failures with their stack traces. -->
     <test.quiet>true</test.quiet>
     <test.output-to-file>true</test.output-to-file>
-    <!-- Whether a module has long tests. If so, the profile "long" fails when it finds none. -->
+    <!-- Whether a module has medium or long tests. If so, the profile of that name fails when it finds none. -->
+    <test.has-medium>false</test.has-medium>
     <test.has-long>false</test.has-long>
     <!-- Test JVMs are short: the second compiler and a concurrent collector would cost more than they save. Verifying
-         the classes of libraries is a tenth of their time; the agents and applications that CI starts do verify. -->
-    <test.jvm.args>-Xms256m -Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.args>
+         the classes of libraries is a tenth of their time; the agents and applications that CI's scripts start do verify.
+         Huge pages, which only Linux has, spare a virtual machine most page faults. TestJvm has the same options. -->
+    <test.jvm.args>-Xms256m -Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:ReservedCodeCacheSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -190,13 +192,6 @@
         <groupId>dev.corrosion</groupId>
         <artifactId>corrosion-dns</artifactId>
         <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <!-- the browser of the tests -->
-        <groupId>dev.corrosion</groupId>
-        <artifactId>corrosion-console</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>dev.corrosion</groupId>
@@ -291,6 +286,10 @@
             <excludedGroups>${test.excluded-groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessTimeoutInSeconds>${test.fork-seconds}</forkedProcessTimeoutInSeconds>
+            <environmentVariables>
+              <!-- As in bin/corrosion: the QUIC library would parse the system's certificates for each node, and never use them. -->
+              <SSL_CERT_FILE>/dev/null</SSL_CERT_FILE>
+            </environmentVariables>
             <systemPropertyVariables>
               <test.random>${test.random}</test.random>
               <test.nightly>${test.nightly}</test.nightly>
@@ -324,10 +323,6 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- "processing" warns of every annotation that no processor claims, such as JUnit's; "serial" of exceptions
-                   without a version, but nothing here is ever serialised -->
-              <arg>-Xlint:all,-processing,-serial</arg>
-              <arg>-Werror</arg>
               <!-- Otherwise the JVM generates code for each concatenation when it first runs, which delays the start. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
@@ -354,6 +349,11 @@
           <version>${spotless.version}</version>
           <configuration>
             <java>
+              <includes>
+                <include>src/main/java/**/*.java</include>
+                <include>src/test/java/**/*.java</include>
+                <include>src/browser/java/**/*.java</include>
+              </includes>
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
               </palantirJavaFormat>
@@ -472,6 +472,45 @@
       </build>
     </profile>
     <profile>
+      <!-- Who skips the tests should not wait for their compilation. -->
+      <id>skip-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The benchmarks are built with the tests, or with -Pbench. -->
+      <id>bench</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <modules>
+        <module>tools/corrosion-benchmarks</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- -Dtest=NAME runs the short and the medium tests of that name. The profiles below take precedence. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.groups>none() | medium</test.groups>
+        <test.excluded-groups>long,browser,benchmark</test.excluded-groups>
+      </properties>
+    </profile>
+    <profile>
       <!-- Random seeds, to look for new faults: -Prandom or -Plong,random. CI uses fixed ones only. -->
       <id>random</id>
       <properties>
@@ -489,24 +528,22 @@
       </properties>
     </profile>
     <profile>
-      <!-- Only the tests with @Tag("long"): more seeds, floods, fuzzing, clusters that take their time. -->
+      <!-- Only the tests with @Tag("medium"), which take seconds: faults, whole applications, one seed of each simulation. -->
+      <id>medium</id>
+      <properties>
+        <test.groups>medium</test.groups>
+        <test.excluded-groups>long,browser,benchmark</test.excluded-groups>
+        <failIfNoTests>${test.has-medium}</failIfNoTests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the tests with @Tag("long"): more seeds, floods, fuzzing, several processes. -->
       <id>long</id>
       <properties>
         <test.groups>long</test.groups>
         <test.excluded-groups>none</test.excluded-groups>
+        <failIfNoTests>${test.has-long}</failIfNoTests>
       </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-surefire-plugin</artifactId>
-              <configuration>
-                <failIfNoTests>${test.has-long}</failIfNoTests>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
     </profile>
     <profile>
       <!-- Only the tests with @Tag("nightly"), at their full size. They run long enough for the second compiler to pay. -->
@@ -552,10 +589,21 @@
       </build>
     </profile>
     <profile>
-      <!-- Checks the format, and compiles with Error Prone and NullAway, which takes four times as long. -->
+      <!-- Checks the format, and compiles all code with the warnings of javac, Error Prone and NullAway. It runs no test. -->
       <id>lint</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
       <build>
         <plugins>
+          <plugin>
+            <!-- The root has no classes, and other steps of CI use its folder target at the same time. -->
+            <artifactId>maven-clean-plugin</artifactId>
+            <inherited>false</inherited>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
@@ -575,6 +623,10 @@
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <compilerArgs combine.children="append">
+                  <!-- "processing" warns of every annotation that no processor claims, such as JUnit's; "serial" of exceptions
+                       without a version, but nothing here is ever serialised -->
+                  <arg>-Xlint:all,-processing,-serial</arg>
+                  <arg>-Werror</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

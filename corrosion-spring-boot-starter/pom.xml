@@ -22,7 +22,6 @@
     <!-- The compiler of the tests: the version of the libraries that Spring Boot manages. -->
     <kotlin-maven-plugin.version>2.3.21</kotlin-maven-plugin.version>
     <ktfmt.version>0.58</ktfmt.version>
-    <maven.test.skip>false</maven.test.skip>
   </properties>
 
   <dependencies>
@@ -236,7 +235,8 @@
       <id>kotlin-tests</id>
       <activation>
         <property>
-          <name>!skipTests</name>
+          <name>skipTests</name>
+          <value>!true</value>
         </property>
       </activation>
       <build>

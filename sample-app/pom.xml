@@ -65,6 +65,23 @@
     <finalName>sample-app</finalName>
     <plugins>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>browser</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${maven.multiModuleProjectDirectory}/src/browser/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>
         <executions>
@@ -91,11 +108,12 @@
 
   <profiles>
     <profile>
-      <!-- With -Dmaven.test.skip, as in ./demo, Maven neither builds nor downloads what only the tests need. -->
+      <!-- With -DskipTests, as in ./demo, Maven neither builds nor downloads what only the tests need. -->
       <id>test-dependencies</id>
       <activation>
         <property>
-          <name>!maven.test.skip</name>
+          <name>skipTests</name>
+          <value>!true</value>
         </property>
       </activation>
       <dependencies>
@@ -169,12 +187,6 @@
           </exclusions>
         </dependency>
         <!-- tests of the page in the profile "browser" -->
-        <dependency>
-          <groupId>dev.corrosion</groupId>
-          <artifactId>corrosion-console</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
         <dependency>
           <groupId>org.webjars.npm</groupId>
           <artifactId>axe-core</artifactId>

@@ -94,17 +94,18 @@
   <build>
     <plugins>
       <plugin>
-        <!-- the browser, for the tests of the sample -->
-        <artifactId>maven-jar-plugin</artifactId>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
+            <id>browser</id>
             <goals>
-              <goal>test-jar</goal>
+              <goal>add-test-source</goal>
             </goals>
             <configuration>
-              <includes>
-                <include>dev/corrosion/browser/*</include>
-              </includes>
+              <sources>
+                <source>${maven.multiModuleProjectDirectory}/src/browser/java</source>
+              </sources>
             </configuration>
           </execution>
         </executions>

@@ -11,6 +11,7 @@
         <include>dev.corrosion:corrosion-agent</include>
       </includes>
       <useTransitiveDependencies>false</useTransitiveDependencies>
+      <useProjectArtifact>false</useProjectArtifact>
     </dependencySet>
     <dependencySet>
       <!-- Used by the command line only; the log of the agent must not find them. -->
@@ -22,6 +23,7 @@
         <include>org.unbescape:unbescape</include>
         <include>org.slf4j:slf4j-simple</include>
       </includes>
+      <useProjectArtifact>false</useProjectArtifact>
     </dependencySet>
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
@@ -33,6 +35,7 @@
         <exclude>org.unbescape:unbescape</exclude>
         <exclude>org.slf4j:slf4j-simple</exclude>
       </excludes>
+      <useProjectArtifact>false</useProjectArtifact>
     </dependencySet>
   </dependencySets>
   <fileSets>

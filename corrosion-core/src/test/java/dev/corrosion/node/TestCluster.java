@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Real nodes in one process, with files and QUIC on free loopback ports, by default on a {@link TestHost}. */
 final class TestCluster implements AutoCloseable {
 
-    static final String SECRET = "a secret that is only used in tests";
+    static final String SECRET = "random-key:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
 
     /** Suffices on loopback, and starts half a second faster, since keys are derived from secrets slowly. */
     static final @Nullable String NO_SECRET = null;

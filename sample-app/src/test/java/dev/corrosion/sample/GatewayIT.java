@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullUnmarked
 class GatewayIT {
 
-    private static final String SECRET = "a secret for the gateway test";
+    private static final String SECRET = "random-key:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
     private static final String ORDER = "{\"item\": \"tea\", \"quantity\": 1}";
     private static final String UNSHIPPED = "SELECT id FROM orders WHERE id NOT IN (SELECT order_id FROM shipments)";
     private static final int INTERVAL_MILLIS = 100;

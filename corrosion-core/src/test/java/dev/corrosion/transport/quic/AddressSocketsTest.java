@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 @Needs(Capability.LOOPBACK_NETWORK)
 class AddressSocketsTest {
 
-    private static final ClusterAuthority SECRET = ClusterAuthority.fromSecret("a secret that is only used in tests");
+    private static final ClusterAuthority SECRET = ClusterAuthority.fromSecret("random-key:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=");
 
     private final DescribedNetwork network = new DescribedNetwork();
 

@@ -70,7 +70,7 @@ class RealClusterTests {
                         "corrosion.node.name=" + name,
                         "corrosion.node.data-directory=" + directory.resolve(name),
                         "corrosion.cluster.port=0",
-                        "corrosion.security.secret=a secret for tests only",
+                        "corrosion.security.secret=random-key:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=",
                         "corrosion.cluster.host=127.0.0.1",
                         "corrosion.cluster.bootstrap=" + bootstrap())
                 .properties(properties)

@@ -33,7 +33,7 @@ import tools.jackson.databind.JsonNode;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PageBrowserIT {
 
-    private static final String SECRET = "a secret for the browser test";
+    private static final String SECRET = "random-key:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
     private static final int TAB = 9;
     private static final Path TARGET = Path.of("target");
 
