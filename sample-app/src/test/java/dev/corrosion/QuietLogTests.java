@@ -3,6 +3,7 @@ package dev.corrosion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.build.TestJvm;
 import dev.corrosion.discovery.AbsentNodeReaper;
 import dev.corrosion.sample.SampleNode;
 import dev.corrosion.test.autoconfigure.AutoConfigureCorrosion;
@@ -50,15 +51,8 @@ class QuietLogTests {
                 spring.autoconfigure.exclude=org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration
                 """);
         Path log = directory.resolve("log");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Djava.io.tmpdir=" + directory,
-                        "-Dspring.config.name=quiet",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Healthy.class.getName())
+        Process process = new ProcessBuilder(TestJvm.command(
+                        "-Djava.io.tmpdir=" + directory, "-Dspring.config.name=quiet", Healthy.class.getName()))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

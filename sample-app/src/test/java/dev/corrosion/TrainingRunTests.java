@@ -2,6 +2,7 @@ package dev.corrosion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.TestJvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,7 +12,6 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -82,21 +82,16 @@ class TrainingRunTests {
     }
 
     private void train(String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
+        List<String> command = TestJvm.command(
                 "-Djava.io.tmpdir=" + image,
                 "-Duser.home=" + image,
                 "-Dspring.context.exit=onRefresh",
-                "-cp",
-                System.getProperty("java.class.path"),
                 App.class.getName(),
                 "--spring.config.name=none",
                 "--spring.autoconfigure.exclude=org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
                 "--spring.application.name=orders",
                 "--spring.cloud.gateway.server.webflux.enabled=false",
-                "--spring.config.import=corrosion:"));
+                "--spring.config.import=corrosion:");
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command)
                 .directory(image.toFile())

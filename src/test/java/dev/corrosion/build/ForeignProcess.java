@@ -13,14 +13,7 @@ public final class ForeignProcess {
     private ForeignProcess() {}
 
     public static boolean findsLocked(Path file) throws IOException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        ForeignProcess.class.getName(),
-                        file.toString())
+        Process process = new ProcessBuilder(TestJvm.command(ForeignProcess.class.getName(), file.toString()))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();

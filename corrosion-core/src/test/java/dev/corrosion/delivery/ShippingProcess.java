@@ -3,6 +3,7 @@ package dev.corrosion.delivery;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.build.TestJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -25,18 +26,13 @@ final class ShippingProcess {
 
     /** @param log file to which the ID of each shipped order is appended */
     ShippingProcess(Path directory, int port, String seed, Path log) throws IOException {
-        process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
+        process = new ProcessBuilder(TestJvm.command(
                         "-Xmx200m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
                         ShippingProcess.class.getName(),
                         directory.toString(),
                         Integer.toString(port),
                         seed,
-                        log.toString())
+                        log.toString()))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();

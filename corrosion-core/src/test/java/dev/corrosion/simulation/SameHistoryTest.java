@@ -6,13 +6,13 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectItera
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
 import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.TestJvm;
 import dev.corrosion.build.Tier;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -85,19 +85,15 @@ class SameHistoryTest {
     }
 
     private static List<String> command(Path directory) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        List<String> command = TestJvm.command(
                 "-Xmx1g",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
                 // Another generator of identity hash codes, since the usual one may give two JVMs the same.
                 "-XX:+UnlockExperimentalVMOptions",
-                "-XX:hashCode=0"));
+                "-XX:hashCode=0");
         System.getProperties().stringPropertyNames().stream()
                 .filter(name -> name.endsWith(".seed") || name.endsWith(".seeds") || name.equals("test.nightly"))
                 .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
-        command.addAll(List.of(
-                "-cp", System.getProperty("java.class.path"), SameHistoryTest.class.getName(), directory.toString()));
+        command.addAll(List.of(SameHistoryTest.class.getName(), directory.toString()));
         return command;
     }
 

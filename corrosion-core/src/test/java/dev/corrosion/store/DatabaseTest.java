@@ -9,6 +9,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
+import dev.corrosion.build.TestJvm;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import dev.corrosion.store.sqlite.SizeLimits;
 import dev.corrosion.store.sqlite.Statements;
@@ -107,13 +108,8 @@ class DatabaseTest {
         try (Database first = open()) {
             assertThatThrownBy(this::open).isInstanceOf(CorrosionException.class);
 
-            Process other = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            OpenInAnotherProcess.class.getName(),
-                            first.file().toString())
+            Process other = new ProcessBuilder(TestJvm.command(
+                            OpenInAnotherProcess.class.getName(), first.file().toString()))
                     .redirectErrorStream(true)
                     .start();
             String output = new String(other.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);

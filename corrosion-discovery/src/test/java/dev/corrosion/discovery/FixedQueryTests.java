@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
+import dev.corrosion.build.TestJvm;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.query.QueryEngine;
 import dev.corrosion.sql.FixedQuery;
@@ -66,13 +67,7 @@ class FixedQueryTests {
     void plainApplicationLoadsNeitherTheParserNorTheTableOfJavaTypes(@TempDir Path directory) throws Exception {
         Path log = directory.resolve("log");
         Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Xlog:class+load:file=classes::filecount=0",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        PlainApplication.class.getName())
+                        TestJvm.command("-Xlog:class+load:file=classes::filecount=0", PlainApplication.class.getName()))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

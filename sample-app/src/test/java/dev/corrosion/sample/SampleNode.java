@@ -1,5 +1,6 @@
 package dev.corrosion.sample;
 
+import dev.corrosion.build.TestJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -12,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -69,11 +69,8 @@ public final class SampleNode implements AutoCloseable {
         try {
             Files.createDirectories(directory);
             Path log = Files.createTempFile(directory, "sample", ".log");
-            List<String> command = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            List<String> command = TestJvm.command(
                     "-Xmx128m",
-                    // Disables the optimizing compiler, which does not pay off for processes that run for a minute.
-                    "-XX:TieredStopAtLevel=1",
                     "-jar",
                     Path.of("target", "sample-app.jar").toAbsolutePath().toString(),
                     "--spring.profiles.active=" + profile,
@@ -82,7 +79,7 @@ public final class SampleNode implements AutoCloseable {
                     "--corrosion.cluster.host=127.0.0.1",
                     "--corrosion.cluster.port=0",
                     "--corrosion.node.data-directory=" + directory.resolve("data"),
-                    "--corrosion.cluster.bootstrap=" + String.join(",", bootstrap)));
+                    "--corrosion.cluster.bootstrap=" + String.join(",", bootstrap));
             command.addAll(List.of(arguments));
             ProcessBuilder builder =
                     new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());

@@ -3,6 +3,7 @@ package dev.corrosion.store.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Statement;
+import dev.corrosion.build.TestJvm;
 import dev.corrosion.store.TestDatabase;
 import dev.corrosion.store.sqlite.Statements;
 import java.io.BufferedReader;
@@ -28,14 +29,7 @@ final class OtherProcess implements AutoCloseable {
     private final PrintWriter commands;
 
     OtherProcess(Path database) throws IOException {
-        process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        OtherProcess.class.getName(),
-                        database.toString())
+        process = new ProcessBuilder(TestJvm.command(OtherProcess.class.getName(), database.toString()))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         answers = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));

@@ -3,6 +3,7 @@ package dev.corrosion.store.sqlite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.corrosion.build.TestJvm;
 import dev.corrosion.store.file.FileCheck;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,16 +32,11 @@ class UnpackedLibraryTest {
                 Files.createFile(temporary.resolve(other)), Files.createFile(temporary.resolve(other + ".lck")));
         Path log = directory.resolve("log");
 
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
+        Process process = new ProcessBuilder(TestJvm.command(
                         "-D" + property + "=" + temporary,
-                        "-cp",
-                        System.getProperty("java.class.path"),
                         UnpackedLibraryTest.class.getName(),
                         firstUse,
-                        Files.createFile(directory.resolve("empty.db")).toString())
+                        Files.createFile(directory.resolve("empty.db")).toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

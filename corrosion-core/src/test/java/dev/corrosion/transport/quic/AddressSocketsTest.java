@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 @Needs(Capability.LOOPBACK_NETWORK)
 class AddressSocketsTest {
 
-    private static final ClusterAuthority SECRET = ClusterAuthority.fromSecret("random-key:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=");
+    private static final ClusterAuthority SECRET =
+            ClusterAuthority.fromSecret("random-key:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=");
 
     private final DescribedNetwork network = new DescribedNetwork();
 

@@ -2,10 +2,10 @@ package dev.corrosion.spring.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.TestJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Runs a class of the tests in a process of its own, for what depends on the options of the JVM. */
@@ -15,13 +15,9 @@ final class OwnJvm {
 
     /** Requires that the main method returns. It gets the directory as its argument. */
     static void run(Class<?> main, Path directory, String... options) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-XX:+ExitOnOutOfMemoryError"));
+        List<String> command = TestJvm.command("-XX:+ExitOnOutOfMemoryError");
         command.addAll(List.of(options));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName(), directory.toString()));
+        command.addAll(List.of(main.getName(), directory.toString()));
         Path log = directory.resolve("output.txt");
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -8,6 +8,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
+import dev.corrosion.build.TestJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -119,16 +120,11 @@ class DevelopmentModeTests {
     }
 
     private Application start(String directory, String name, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
+        List<String> command = TestJvm.command(
                 "-Djava.io.tmpdir=" + machine,
-                "-cp",
-                System.getProperty("java.class.path"),
                 App.class.getName(),
                 "--spring.application.name=" + name,
-                "--spring.config.import=corrosion:"));
+                "--spring.config.import=corrosion:");
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command)
                 .directory(Files.createDirectories(machine.resolve(directory)).toFile())

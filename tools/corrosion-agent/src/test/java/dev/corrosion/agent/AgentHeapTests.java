@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Statement;
+import dev.corrosion.build.TestJvm;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import java.io.ByteArrayInputStream;
@@ -56,20 +57,15 @@ class AgentHeapTests {
                 Files.createDirectory(directory.resolve("schema")).resolve("t.sql"),
                 "CREATE TABLE t (id INTEGER PRIMARY KEY NOT NULL, v TEXT);");
         Path log = directory.resolve("log");
-        agent = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        agent = new ProcessBuilder(TestJvm.command(
                         "-Xmx256m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
                         "-XX:+ExitOnOutOfMemoryError",
-                        "-cp",
-                        System.getProperty("java.class.path"),
                         AgentApplication.class.getName(),
                         "--logging.level.dev.corrosion=info",
                         "--corrosion.http.port=0",
                         "--corrosion.postgres.port=0",
                         "--corrosion.cluster.host=127.0.0.1",
-                        "--corrosion.cluster.port=0")
+                        "--corrosion.cluster.port=0"))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

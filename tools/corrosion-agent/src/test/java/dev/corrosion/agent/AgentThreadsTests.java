@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
+import dev.corrosion.build.TestJvm;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -34,19 +35,14 @@ class AgentThreadsTests {
     @Test
     void hasFewThreadsWhenIdleOnAMachineWithManyCores(@TempDir Path directory) throws Exception {
         Path log = directory.resolve("log");
-        Process agent = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Process agent = new ProcessBuilder(TestJvm.command(
                         "-XX:ActiveProcessorCount=32",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
                         AgentApplication.class.getName(),
                         "--logging.level.dev.corrosion=info",
                         "--corrosion.http.port=0",
                         "--corrosion.dns.port=0",
                         "--corrosion.cluster.host=127.0.0.1",
-                        "--corrosion.cluster.port=0")
+                        "--corrosion.cluster.port=0"))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.build.TestJvm;
 import dev.corrosion.http.autoconfigure.HttpServerLifecycle;
 import dev.corrosion.postgres.autoconfigure.PostgresServerLifecycle;
 import java.io.DataInputStream;
@@ -37,16 +38,12 @@ class LocaleTests {
                 directory.resolve("items.sql"),
                 "create table ITEMS (ID integer primary key not null, TITLE text default 'çığ');");
         Path log = directory.resolve("log");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
+        Process process = new ProcessBuilder(TestJvm.command(
                         "-Duser.language=" + language,
                         "-Duser.country=" + country,
                         "-Dfile.encoding=ISO-8859-1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
                         LocaleTests.class.getName(),
-                        directory.toString())
+                        directory.toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
+import dev.corrosion.build.TestJvm;
 import dev.corrosion.cli.TestAgent.Result;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterAll;
@@ -83,17 +83,12 @@ class InvocationTests {
 
     /** Runs a process without a locale and with a small heap. */
     private static Result process(Path output, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        List<String> command = TestJvm.command(
                 "-Xmx32m",
                 "-Duser.home=" + directory,
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
-                "-cp",
-                System.getProperty("java.class.path"),
                 "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
-                CorrosionCommand.class.getName()));
+                CorrosionCommand.class.getName());
         command.addAll(List.of(arguments));
         Path errors = directory.resolve("errors");
         ProcessBuilder builder =

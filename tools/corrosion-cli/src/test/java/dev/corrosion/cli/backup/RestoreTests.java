@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
+import dev.corrosion.build.TestJvm;
 import dev.corrosion.cli.CorrosionCommand;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.cli.TestAgent.Result;
@@ -249,16 +250,12 @@ class RestoreTests {
     @Test
     void restoresWithoutDirectoryForTemporaryFiles() throws Exception {
         Files.write(backup, withoutChecksum());
-        Process process = new ProcessBuilder(
-                        System.getProperty("java.home") + "/bin/java",
-                        "-XX:TieredStopAtLevel=1",
+        Process process = new ProcessBuilder(TestJvm.command(
                         "-Djava.io.tmpdir=" + directory.resolve("missing"),
-                        "-cp",
-                        System.getProperty("java.class.path"),
                         CorrosionCommand.class.getName(),
                         "restore",
                         backup.toString(),
-                        "--directory=" + data)
+                        "--directory=" + data))
                 .redirectErrorStream(true)
                 .start();
 

@@ -1,0 +1,32 @@
+package dev.corrosion.build;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The command line of a JVM that a test starts. */
+public final class TestJvm {
+
+    /** Options for a quick start. The parent pom gives the reasons at {@code test.jvm.args}. */
+    private static final List<String> OPTIONS = List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-XX:MetaspaceSize=256m",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote");
+
+    private TestJvm() {}
+
+    /** Returns a command to which the caller may add. The JVM has the class path of the test, unless it gets {@code -jar}. */
+    public static List<String> command(String... arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(OPTIONS);
+        if (System.getProperty("os.name").equals("Linux")) {
+            command.addAll(List.of("-XX:+UseTransparentHugePages", "-Xlog:pagesize=off"));
+        }
+        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+}
