@@ -81,6 +81,7 @@
     <jazzer.version>0.30.0</jazzer.version>
     <spotless.version>3.0.0</spotless.version>
     <palantir-java-format.version>2.80.0</palantir-java-format.version>
+    <maven-clean-plugin.version>3.2.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.14.1</maven-compiler-plugin.version>
     <maven-jar-plugin.version>3.4.1</maven-jar-plugin.version>
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
@@ -599,6 +600,7 @@
           <plugin>
             <!-- The root has no classes, and other steps of CI use its folder target at the same time. -->
             <artifactId>maven-clean-plugin</artifactId>
+            <version>${maven-clean-plugin.version}</version>
             <inherited>false</inherited>
             <configuration>
               <skip>true</skip>
