@@ -16,7 +16,7 @@
     <java.module.name>dev.corrosion.parser</java.module.name>
     <maven.compiler.proc>none</maven.compiler.proc>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <generated>${project.build.directory}/generated-sources/antlr4</generated>
+    <generated>${project.build.directory}/generated-sources/antlr-${antlr4.version}</generated>
   </properties>
 
   <build>
@@ -31,6 +31,7 @@
               <goal>antlr4</goal>
             </goals>
             <configuration>
+              <outputDirectory>${generated}</outputDirectory>
               <listener>false</listener>
               <visitor>true</visitor>
             </configuration>
@@ -40,7 +41,7 @@
       <plugin>
         <!-- A generated parser needs the runtime of the version that generated it, and an application may have another. So the
              runtime moves to a package of ours. Moving its sources, unlike shading a jar, gives IDEs and "test -am" the same
-             classes as users get, and leaves the jar alone if nothing has changed. Run "clean" after a change of the version. -->
+             classes as users get, and leaves the jar alone if nothing has changed. -->
         <artifactId>maven-antrun-plugin</artifactId>
         <version>${maven-antrun-plugin.version}</version>
         <dependencies>
