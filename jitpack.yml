@@ -4,4 +4,4 @@ jdk:
 install:
   # JitPack serves modules under a group and a version of its own. It rewrites dependencies to them, but not the entries of a BOM.
   - find . -name pom.xml -exec sed -i -e "s|<groupId>dev.corrosion<|<groupId>$GROUP.$ARTIFACT<|" -e "s|<version>0.1.0-SNAPSHOT<|<version>$VERSION<|" {} +
-  - ./mvnw -B install -Prelease -pl '!:sample-app,!:corrosion-distribution' -DskipTests -Dmaven.javadoc.skip -Dspring-boot.repackage.skip
+  - ./mvnw -B install -Prelease -pl '!:sample-app,!:corrosion-distribution' -DskipTests -Dmaven.javadoc.skip -Dagent.repackage.skip

@@ -13,9 +13,12 @@
 
   <properties>
     <java.module.name>dev.corrosion.core</java.module.name>
+    <test.has-medium>true</test.has-medium>
+    <test.has-long>true</test.has-long>
     <maven.compiler.proc>none</maven.compiler.proc>
     <test.forks>3</test.forks>
-    <test.has-long>true</test.has-long>
+    <!-- The simulations take longest. If they begin early, no JVM is left to finish one alone. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>

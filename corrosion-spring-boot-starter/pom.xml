@@ -13,8 +13,8 @@
 
   <properties>
     <java.module.name>dev.corrosion.spring</java.module.name>
+    <test.has-medium>true</test.has-medium>
     <test.forks>3</test.forks>
-    <test.has-long>true</test.has-long>
     <jooq.java17.version>3.19.35</jooq.java17.version>
     <!-- The community dialects could not be resolved in the version that Spring Boot manages. They must match hibernate-core. -->
     <hibernate.version>7.4.17.Final</hibernate.version>

@@ -13,6 +13,8 @@
 
   <properties>
     <java.module.name>dev.corrosion.sample</java.module.name>
+    <test.has-medium>true</test.has-medium>
+    <test.has-long>true</test.has-long>
     <test.forks>2</test.forks>
     <kubernetes-models.version>24.0.0</kubernetes-models.version>
     <maven.deploy.skip>true</maven.deploy.skip>

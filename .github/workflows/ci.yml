@@ -27,7 +27,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [lint, verify, long, browser, postgres, eureka, distribution, applications]
+        # The steps of ".ci/run all".
+        step: [lint, verify, medium, long, browser, postgres, eureka, distribution, applications]
     steps:
       - uses: actions/checkout@v6
         with:
@@ -56,8 +57,8 @@ jobs:
             **/target/*.png
           retention-days: 14
 
-  short:
-    name: Short tests (${{ matrix.os }}, Java ${{ matrix.java }})
+  platform:
+    name: Short and medium tests (${{ matrix.os }}, Java ${{ matrix.java }})
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
     strategy:
@@ -78,7 +79,9 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - run: ./mvnw -B verify
-        timeout-minutes: 30
+        timeout-minutes: 15
+      - run: ./mvnw -B verify -Pmedium
+        timeout-minutes: 20
       - name: Upload test reports
         if: failure()
         uses: actions/upload-artifact@v7

@@ -14,6 +14,7 @@
 
   <properties>
     <java.module.name>dev.corrosion.config</java.module.name>
+    <test.has-medium>true</test.has-medium>
     <test.has-long>true</test.has-long>
   </properties>
 

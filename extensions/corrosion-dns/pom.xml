@@ -14,6 +14,7 @@
 
   <properties>
     <java.module.name>dev.corrosion.dns</java.module.name>
+    <test.has-medium>true</test.has-medium>
   </properties>
 
   <dependencies>

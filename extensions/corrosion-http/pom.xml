@@ -14,8 +14,9 @@
 
   <properties>
     <java.module.name>dev.corrosion.http</java.module.name>
-    <test.forks>3</test.forks>
+    <test.has-medium>true</test.has-medium>
     <test.has-long>true</test.has-long>
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>

@@ -14,7 +14,7 @@
 
   <properties>
     <java.module.name>dev.corrosion.test</java.module.name>
-    <test.has-long>true</test.has-long>
+    <test.has-medium>true</test.has-medium>
   </properties>
 
   <dependencies>

@@ -14,7 +14,9 @@
 
   <properties>
     <java.module.name>dev.corrosion.agent</java.module.name>
+    <test.has-medium>true</test.has-medium>
     <test.has-long>true</test.has-long>
+    <agent.repackage.skip>false</agent.repackage.skip>
   </properties>
 
   <dependencies>
@@ -98,6 +100,7 @@
             <configuration>
               <!-- Contains all libraries. -->
               <classifier>exec</classifier>
+              <skip>${agent.repackage.skip}</skip>
             </configuration>
           </execution>
         </executions>

@@ -14,8 +14,9 @@
 
   <properties>
     <java.module.name>dev.corrosion.cli</java.module.name>
-    <test.forks>2</test.forks>
+    <test.has-medium>true</test.has-medium>
     <test.has-long>true</test.has-long>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

@@ -2,7 +2,7 @@ package dev.corrosion.build;
 
 /**
  * Sizes the tests that run with a few seeds in CI and with many in the nightly build. Such a test has the tags
- * {@code long} and {@code nightly}.
+ * {@code nightly}, and {@code medium} or {@code long}.
  */
 public final class Tier {
 

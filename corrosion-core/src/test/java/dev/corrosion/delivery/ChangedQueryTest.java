@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /** Releases of an application, one after the other, whose listener of the same name has different queries. */
+@Tag("medium")
 class ChangedQueryTest {
 
     private static final String ORDERS = "CREATE TABLE orders (id TEXT PRIMARY KEY, total INTEGER, country TEXT);";

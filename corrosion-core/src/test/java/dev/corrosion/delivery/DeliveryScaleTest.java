@@ -7,7 +7,6 @@ import com.sun.management.OperatingSystemMXBean;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
-import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.build.Tier;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -59,7 +58,8 @@ class DeliveryScaleTest {
         return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime();
     }
 
-    @LongerAtNight
+    @Tag("medium")
+    @Tag("nightly")
     @Test
     void instancesJoinOneAfterTheOtherAndAllAtOnce() {
         AtomicLong calls = new AtomicLong();

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions exclude each other, and each one ends. */
+@Tag("medium")
 class TransactionTest {
 
     /** Query that runs until it is interrupted. */
@@ -235,7 +236,6 @@ class TransactionTest {
         assertThat(node.committed()).containsExactly("first", "second");
     }
 
-    @Tag("long")
     @Test
     void timedOutTransactionsLeaveTheQueue() throws Exception {
         int triers = 32;
@@ -368,7 +368,6 @@ class TransactionTest {
         assertThatThrownBy(() -> node.connect()).hasMessageContaining("the node is closed");
     }
 
-    @Tag("long")
     @Test
     void limitsOpenResultsAndClosesIdleOnes() throws SQLException {
         List<Connection> connections = new ArrayList<>();
@@ -396,7 +395,6 @@ class TransactionTest {
         }
     }
 
-    @Tag("long")
     @Test
     void readOnlyTransactionThatBlocksCheckpointsIsCancelled() throws Exception {
         writeByTheNode("a");
@@ -450,7 +448,6 @@ class TransactionTest {
     /**
      * Each transaction inserts as many rows as its timeout permits: after a commit all of them exist, otherwise none.
      */
-    @Tag("long")
     @Test
     void revocationAtAnyMomentLeavesWholeTransactionsOnly() throws Exception {
         DataSourceOptions hasty =

@@ -34,6 +34,7 @@ class SwimFleetTest {
         assertThat(slowestDetection(1000, 2, 10)).isLessThanOrEqualTo(Duration.ofSeconds(5));
     }
 
+    @Tag("medium")
     @ParameterizedTest
     @CsvSource({"48, 12, 10", "100, 50, 40", "100, 90, 120"})
     void findsEveryDeathWhenManyNodesDieAtOnce(int size, int dead, int seconds) {

@@ -232,7 +232,7 @@ class SwimTest {
         assertAllSee(nodes, ALIVE);
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void joinsForgottenMembersThroughSeeds() {
         SwimWorld world = new SwimWorld(13);
@@ -246,7 +246,7 @@ class SwimTest {
         assertAllSee(nodes, ALIVE);
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void declaresMemberDownThatOnlyItsNeighboursHaveBanned() {
         SwimWorld world = new SwimWorld(12);
@@ -265,6 +265,7 @@ class SwimTest {
                 .allMatch(node -> node.viewOf(revoked) == DOWN);
     }
 
+    @Tag("medium")
     @Test
     void forgetsDownMembersAfterADay() {
         SwimWorld world = new SwimWorld(11);

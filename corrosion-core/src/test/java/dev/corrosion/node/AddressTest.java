@@ -38,7 +38,7 @@ class AddressTest {
         }
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void warnsAboutMemberThatAdvertisesWrongAddress() {
         try (TestCluster cluster = new TestCluster(directory)) {

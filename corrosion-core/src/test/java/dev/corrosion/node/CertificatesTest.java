@@ -81,7 +81,7 @@ class CertificatesTest {
         assertThat(status.warnings()).isEmpty();
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void acceptsRsaKeys() throws Exception {
         List<NodeCertificates> issued = Pki.rsa("a", "b");
@@ -115,7 +115,7 @@ class CertificatesTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("medium")
     void permitsWritesByTagsOfCertificatesOnly() {
         Corrosion a = start("a", Pki.files(pki.issue("one", "a", "--tags", "ops")));
         WriteRule byTag = new WriteRule(List.of("label"), Set.of(), Set.of("ops"));
@@ -183,7 +183,7 @@ class CertificatesTest {
                 .withMessageContaining("both a cluster secret and certificates");
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void replacesAuthorityUnderLoadWithoutLosingWrites() {
         pki.authority("two");

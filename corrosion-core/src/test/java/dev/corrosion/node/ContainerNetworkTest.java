@@ -55,7 +55,7 @@ class ContainerNetworkTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("medium")
     void meetsOtherNodeAfterSeedAddressLedNowhere() throws IOException {
         Corrosion other = cluster.start(options("other"));
         try (DatagramSocket silent = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
@@ -67,7 +67,7 @@ class ContainerNetworkTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("medium")
     void joinsPartsThatHaveFormedBehindOneSeedAddress() {
         Corrosion met = cluster.start(options("met"));
         Corrosion apart = cluster.start(options("apart"));

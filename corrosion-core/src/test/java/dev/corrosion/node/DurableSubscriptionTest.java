@@ -25,6 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import reactor.core.Disposable;
 import reactor.test.StepVerifier;
 
 /** Durable subscriptions, which can be resumed after a restart of the node. */
+@Tag("medium")
 class DurableSubscriptionTest {
 
     private static final Duration SOON = Duration.ofMinutes(2);

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters of applications with different tables, and of releases that are rolled back. */
+@Tag("medium")
 class KeptTablesTest {
 
     private static final SnapshotPolicy AT_ONCE = new SnapshotPolicy(1, Long.MAX_VALUE, 1, 0);
@@ -184,7 +185,6 @@ class KeptTablesTest {
         assertThat(rows(older, "SELECT * FROM t")).isEqualTo("[x, a, b]");
     }
 
-    @Tag("long")
     @Test
     void keeperNeedsTheSpaceOfTheOwner() {
         int orders = 5000;
@@ -243,7 +243,6 @@ class KeptTablesTest {
         reportsConflictAndReplicatesTheRest("orders (id INTEGER PRIMARY KEY, item TEXT)", "id INTEGER", bySnapshot);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @MethodSource("conflicts")
     void reportsConflictAndReplicatesTheRest(String table, String difference, boolean bySnapshot) {

@@ -151,7 +151,7 @@ class LocalWriteTest {
         await().ignoreException(CorrosionException.class).until(() -> count(node) == 1);
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void commitsVeryLargeTransaction() {
         Corrosion node =

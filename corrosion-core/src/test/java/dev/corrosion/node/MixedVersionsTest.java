@@ -128,7 +128,7 @@ class MixedVersionsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("medium")
     void ignoresAndCountsUnknownFieldsAndMessages() {
         Corrosion node = cluster.start("node", SECRET);
         ActorId id = new ActorId(UUID.randomUUID());

@@ -128,7 +128,7 @@ class NamesTest {
                 .isEmpty();
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void replicatesAndMaintainsQueriesUnderAnyName() {
         Corrosion a = start("a", ALL, names -> "{v} TEXT");

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.test.StepVerifier;
 
 /** Recovery from unknown tables, rejected versions, partial versions and older copies of a database. */
+@Tag("medium")
 class RepairTest {
 
     private final TestCluster cluster;
@@ -190,7 +191,6 @@ class RepairTest {
         await().until(() -> todos(a).size() == 1);
     }
 
-    @Tag("long")
     @Test
     void detectsOlderCopyOfRunningNode() throws IOException {
         Corrosion a = cluster.start("a");

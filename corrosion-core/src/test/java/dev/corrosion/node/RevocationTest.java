@@ -75,7 +75,7 @@ class RevocationTest {
                 .withMessageContaining("this node itself");
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void disconnectsRevokedCertificateAndAcceptsNewOne() throws IOException {
         pki.authority("one");
@@ -98,7 +98,7 @@ class RevocationTest {
         await().until(() -> todos(a).size() == 1);
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void dropsKnownMemberRevokedByOptions() {
         Corrosion a = cluster.start("a");
@@ -111,7 +111,7 @@ class RevocationTest {
                 .until(() -> again.status().members().isEmpty());
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void rejectsUnreadableListOnlyAtStart() throws IOException {
         assertThatThrownBy(() -> cluster.start(

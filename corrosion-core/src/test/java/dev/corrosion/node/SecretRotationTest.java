@@ -43,7 +43,7 @@ class SecretRotationTest {
         awaitSame(a, b);
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void connectsNodesAtEachStepOfRotation() {
         Corrosion a = cluster.start("a", OLD);

@@ -148,7 +148,7 @@ class SubscriptionTest {
         disposables.forEach(Disposable::dispose);
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void failsLaggingSubscriberWithoutAffectingOthers() {
         List<Disposable> disposables = new ArrayList<>();

@@ -47,7 +47,7 @@ class TombstoneCollectionTest {
         return node.status().counters().getOrDefault("corrosion.tombstones.collected", 0L);
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void collectsTombstonesAndRejectsNodeAfterLongAbsence() {
         Corrosion a = start("a");
@@ -79,7 +79,7 @@ class TombstoneCollectionTest {
         assertThat(a.status().problems()).isEmpty();
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void installsSnapshotAfterLongAbsenceAndKeepsLocalWrites() {
         Corrosion a = start("a");

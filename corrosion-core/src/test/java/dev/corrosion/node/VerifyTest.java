@@ -14,7 +14,6 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.build.Tier;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import java.nio.file.Path;
@@ -37,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows that differ although both nodes hold the same versions are found, repaired and reported. */
+@Tag("medium")
 @NullUnmarked // the nodes are started by each test
 class VerifyTest {
 
@@ -310,7 +310,7 @@ class VerifyTest {
         assertThat(todos(b)).isEqualTo(todos(a)).hasSize(1000);
     }
 
-    @LongerAtNight
+    @Tag("nightly")
     @Test
     void reportsNoDivergenceDuringConcurrentWrites() throws Exception {
         a = startWithRealPauses("a");

@@ -81,7 +81,7 @@ class WriteRuleTest {
                 .isNotEmpty());
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void rejectsVersionsRelayedWithoutPermission() {
         Corrosion writer = cluster.start("writer");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WrongClockTest {
 
     @Test
-    @Tag("long")
+    @Tag("medium")
     void warnsOfMemberFromTheFutureUntilItRestarts(@TempDir Path directory) {
         try (TestCluster cluster = new TestCluster(directory)) {
             Corrosion right = cluster.start("right");

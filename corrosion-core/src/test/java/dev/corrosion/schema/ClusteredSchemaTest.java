@@ -17,12 +17,14 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** In a cluster, no migration takes anything from the changes that a node passes on. */
+@Tag("medium")
 class ClusteredSchemaTest extends SchemaTestBase {
 
     private static final String OWN = "CREATE TABLE t (id TEXT PRIMARY KEY, a);";

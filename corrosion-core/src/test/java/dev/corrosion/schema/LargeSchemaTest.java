@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.ProgressHandler;
 
 /** Tests schemas with many tables, and tables with many columns. */
-@Tag("long")
+@Tag("medium")
 class LargeSchemaTest extends SchemaTestBase {
 
     /** Instructions of SQLite's virtual machine between two calls of the progress handler. */

@@ -11,10 +11,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One attempt reports all faults of a schema, and nothing that only follows from them. */
+@Tag("medium")
 class SchemaFaultsTest extends SchemaTestBase {
 
     /** A line with faults, the line after following the advice, and a part of each message. # is a name, @ the table. */

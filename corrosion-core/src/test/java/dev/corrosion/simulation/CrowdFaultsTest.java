@@ -2,17 +2,18 @@ package dev.corrosion.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.build.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many nodes fail at once, so that some lose all of their neighbours. */
-@LongerAtNight
+@Tag("medium")
+@Tag("nightly")
 @ExtendWith(LogsDisabled.class)
 class CrowdFaultsTest {
 

@@ -2,18 +2,19 @@ package dev.corrosion.simulation;
 
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
-import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.build.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that are all short of CPU for a minute do not make more work for each other. */
-@LongerAtNight
+@Tag("medium")
+@Tag("nightly")
 @ExtendWith(LogsDisabled.class)
 class CrowdOverloadTest {
 

@@ -2,19 +2,20 @@ package dev.corrosion.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.build.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** G1 in a cluster in which most members never talk to each other. */
-@LongerAtNight
+@Tag("medium")
+@Tag("nightly")
 @ExtendWith(LogsDisabled.class)
 class CrowdTombstonesTest {
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Only the writers of a guarded table may deliver its changes, and most nodes of a large cluster are not their neighbours. */
-@Tag("long")
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class CrowdWriteRuleTest {
 

@@ -7,7 +7,6 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
 import dev.corrosion.build.DiskClone;
-import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.query.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two machines run copies of one database that the check at the start cannot tell apart, as with cloned disks (V9). */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 @NullUnmarked
 class DuplicateIdentityTest {
@@ -55,7 +56,7 @@ class DuplicateIdentityTest {
         return Seeds.upTo("identity", 10, 100);
     }
 
-    @LongerAtNight
+    @Tag("nightly")
     @ParameterizedTest
     @MethodSource("seeds")
     void copiesThatWriteAtTheSameTimeLoseNothing(long seed) throws IOException {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows expire when, and only when, a node has evidence that it is current and that its clock is right. */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class ExpiryEvidenceTest {
     private static final String SCHEMA = "CREATE TABLE t (k TEXT PRIMARY KEY, until -- @corrosion expires-at until\n);";

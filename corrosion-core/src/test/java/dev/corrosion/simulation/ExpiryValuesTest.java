@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The forms of a time at which a row expires, in columns of every affinity, and the filter of the manual for them. */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class ExpiryValuesTest {
 

@@ -9,11 +9,13 @@ import dev.corrosion.delivery.DeliveryOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Listeners that begin from now, on a table with old rows. */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class FirstDeploymentTest {
 

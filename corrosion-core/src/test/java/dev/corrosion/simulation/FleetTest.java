@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Fleets of different applications. {@code -Dsimulation.seeds=FROM..TO} selects the seeds, each of which is a test of
  * its own; {@code -Dsimulation.trace=true} prints all events.
  */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class FleetTest {
 
@@ -75,7 +76,6 @@ class FleetTest {
     }
 
     @Test
-    @Tag("long")
     void findsPlantedBugs() {
         PlantedBug bugs = new PlantedBug() {
             @Override

@@ -7,7 +7,6 @@ import dev.corrosion.NodeMetric;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState.Phase;
-import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.build.Tier;
 import dev.corrosion.node.SimulatedNode;
 import java.nio.file.Path;
@@ -27,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows that do not fit the table of a node (rules M16, L22). */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class HiddenRowsTest {
 
@@ -103,7 +103,6 @@ class HiddenRowsTest {
     }
 
     @ParameterizedTest
-    @Tag("long")
     @CsvSource(delimiter = '|', textBlock = """
             v ANY CHECK (v <> 'bad')) STRICT                   | 1 | CHECK constraint failed
             v ANY, w TEXT NOT NULL) STRICT                     | 3 | NOT NULL constraint failed: t.w
@@ -163,7 +162,6 @@ class HiddenRowsTest {
     }
 
     @Test
-    @Tag("long")
     void hiddenRowsAreVerifiedDeletedAndCollected() {
         String more = " note TEXT, rate REAL DEFAULT 1, code TEXT DEFAULT 7, n INT DEFAULT '2', mode DEFAULT auto,";
         cluster.start(WIDE.replace(" note TEXT,", more), a);
@@ -220,7 +218,6 @@ class HiddenRowsTest {
     }
 
     @Test
-    @Tag("long")
     void snapshotHandsHiddenRowsOn() {
         cluster.start(WIDE, a, b, c);
         cluster.write(a, "INSERT INTO orders VALUES (3, 'three', 'new')");
@@ -271,7 +268,7 @@ class HiddenRowsTest {
     }
 
     @ParameterizedTest
-    @LongerAtNight
+    @Tag("nightly")
     @MethodSource("seeds")
     void showsExactlyTheRowsThatFitAfterRandomWrites(long seed) {
         String loose = "CREATE TABLE t (k INTEGER PRIMARY KEY, x INT, y INT, z INT DEFAULT 0);";

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(LogsDisabled.class)
 @SuppressWarnings("FutureReturnValueIgnored") // the test waits for the written rows
-@Tag("long")
+@Tag("medium")
 class JoiningTest {
 
     private static final int TRANSACTIONS = 40;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Rows that leave the result of a shared listener before their call has succeeded. */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class LeavingRowsTest {
 
@@ -236,7 +237,6 @@ class LeavingRowsTest {
                 .doesNotContain("old");
     }
 
-    @Tag("long")
     @Test
     void rowsBeyondTheBoundAreListedAsFailed() {
         app.callTime = Duration.ofHours(1);

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applications whose listeners have the same name. Instances without a group stand for earlier versions. */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class ListenerNamesTest {
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * No ordinary operation loses data. {@code -Dsimulation.seeds=FROM..TO} selects the seeds, each of which is a test of its
  * own; {@code -Dsimulation.trace=true} prints all events.
  */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class OperatorTest {
 
@@ -65,7 +66,7 @@ class OperatorTest {
                         .toArray());
     }
 
-    @LongerAtNight
+    @Tag("nightly")
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("damageSeeds")
     void survivesDamagedDisks(long seed) {
@@ -88,7 +89,6 @@ class OperatorTest {
     }
 
     @Test
-    @Tag("long")
     void findsPlantedBugs() {
         PlantedBug bugs = new PlantedBug() {
             @Override

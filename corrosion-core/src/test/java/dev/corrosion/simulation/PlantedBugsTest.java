@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each check of the simulation detects a bug of its kind. */
-@Tag("long")
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class PlantedBugsTest {
 

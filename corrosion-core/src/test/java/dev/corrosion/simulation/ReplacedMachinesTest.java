@@ -61,7 +61,7 @@ class ReplacedMachinesTest {
         world.close();
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void tombstonesAreCollectedAlthoughNoNodeIsOldEnough() {
         world.machines.forEach(Machine::start);

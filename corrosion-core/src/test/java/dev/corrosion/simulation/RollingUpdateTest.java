@@ -12,11 +12,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrade of a cluster of the first release, node by node, and downgrade, while each node writes. */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class RollingUpdateTest {
 

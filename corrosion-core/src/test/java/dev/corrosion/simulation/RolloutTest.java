@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that start with an empty disk are never available without the rows of their cluster. */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class RolloutTest {
 

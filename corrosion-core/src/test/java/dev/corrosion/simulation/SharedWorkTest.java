@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Instances of an application that share the changes of a result, on whole nodes. */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class SharedWorkTest {
 
@@ -264,7 +265,7 @@ class SharedWorkTest {
     }
 
     /** Crashes, one-way partitions, full disks, pauses and releases with another query, all at once. */
-    @LongerAtNight
+    @Tag("nightly")
     @ParameterizedTest
     @MethodSource("seeds")
     void manyFaultsLoseNothing(long seed) {

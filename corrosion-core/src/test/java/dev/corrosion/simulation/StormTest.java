@@ -17,7 +17,7 @@ class StormTest {
         run(1, directory);
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void recoversFromAShortStorm(@TempDir Path directory) {
         run(10, directory);

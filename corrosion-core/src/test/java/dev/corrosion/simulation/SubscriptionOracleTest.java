@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Subscriptions of complete nodes, compared with repeated runs of the same queries. A seed that fails can be repeated
  * with {@code -Dsubscription.seeds=SEED..SEED}, and is then added to {@code subscription/seeds.txt}.
  */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class SubscriptionOracleTest {
 
@@ -55,13 +56,13 @@ class SubscriptionOracleTest {
         run(Seeds.many("subscription", IN_CI, NIGHTLY, RANDOM), Kind.SUBSCRIPTION, directory);
     }
 
-    @LongerAtNight
+    @Tag("nightly")
     @Test
     void matchesRepeatedQueriesThatCopyColumns(@TempDir Path directory) throws IOException {
         run(Seeds.upTo("copying", 2, NIGHTLY), Kind.COPYING, directory);
     }
 
-    @LongerAtNight
+    @Tag("nightly")
     @Test
     void matchesRepeatedQueriesWhileSchemasAndActorIdsChange(@TempDir Path directory) throws IOException {
         run(Seeds.upTo("changing", 1, NIGHTLY), Kind.CHANGING, directory);
@@ -96,7 +97,6 @@ class SubscriptionOracleTest {
         assertThat(failures).isEmpty();
     }
 
-    @Tag("long")
     @Test
     void repeatsHistoryWithSameSeed(@TempDir Path directory) throws IOException {
         List<String> hashes = new ArrayList<>();

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What a reader sees while versions are missing (rules R5 and R6). The network withholds chosen versions from one
  * node, whose tables are checked after each of its commits.
  */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 @SuppressWarnings("FutureReturnValueIgnored") // the tests wait for the written rows
 class WholeRowsTest {
@@ -359,7 +360,6 @@ class WholeRowsTest {
         awaitRows("lines", 1, 10);
     }
 
-    @Tag("long")
     @Test
     void fullQueueGivesUpOrderButNotWholeRows() {
         orderChecked = false;

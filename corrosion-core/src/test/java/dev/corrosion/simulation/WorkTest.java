@@ -14,11 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Limits for the work of a node, in events and transactions, since processor time differs between machines. */
+@Tag("medium")
 @ExtendWith(LogsDisabled.class)
 @SuppressWarnings("FutureReturnValueIgnored") // the test waits for virtual time to pass
 class WorkTest {

@@ -110,7 +110,7 @@ class CheckpointerTest {
         assertThat(largest).isLessThan(Checkpointer.STOP_BYTES + 2 * SizeLimits.WAL_STEP_BYTES);
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void readThatBlocksCheckpointsIsCancelled() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
@@ -133,7 +133,7 @@ class CheckpointerTest {
         assertThat(write(1)).isLessThan(Checkpointer.STOP_BYTES);
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void writesContinueDespiteAReadThatCannotBeInterrupted() {
         assertThatThrownBy(() -> test.database.read(c -> {

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Compares the discovery client with the views after each step of random histories of tables and membership. {@code
  * -Ddiscovery.seeds=FROM..TO} selects other seeds.
  */
+@Tag("medium")
 @NullUnmarked
 class CatalogOracleTests {
 

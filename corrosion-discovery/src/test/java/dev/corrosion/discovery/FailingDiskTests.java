@@ -43,7 +43,7 @@ class FailingDiskTests {
     }
 
     @Test
-    @Tag("long")
+    @Tag("medium")
     void followsTheMembersMeanwhileAndCatchesUpAfterwards() {
         register(cluster.node(1), 1);
         await().until(() -> ports().equals(List.of(1)));

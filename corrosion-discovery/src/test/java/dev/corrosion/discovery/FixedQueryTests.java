@@ -62,7 +62,7 @@ class FixedQueryTests {
         }
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void plainApplicationLoadsNeitherTheParserNorTheTableOfJavaTypes(@TempDir Path directory) throws Exception {
         Path log = directory.resolve("log");

@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.client.ServiceInstance;
 
 /** Discovery during network partitions, with real nodes connected by an in-memory network. */
+@Tag("medium")
 class PartitionTests {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

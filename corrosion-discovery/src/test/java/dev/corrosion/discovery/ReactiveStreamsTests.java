@@ -93,7 +93,7 @@ class ReactiveStreamsTests {
                 tck("members", corrosion.members(), 1, null));
     }
 
-    @Tag("long")
+    @Tag("medium")
     @TestFactory
     Stream<DynamicContainer> node() {
         return streamsOf(node);

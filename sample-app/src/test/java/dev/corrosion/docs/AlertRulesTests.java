@@ -81,7 +81,7 @@ class AlertRulesTests {
     }
 
     @Test
-    @Tag("long")
+    @Tag("medium")
     void metricsAndLabelsAreExported(@TempDir Path directory) throws IOException {
         List<String> series = scrape(directory).lines().toList();
 

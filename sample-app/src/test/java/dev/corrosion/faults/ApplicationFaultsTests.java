@@ -4,6 +4,7 @@ import dev.corrosion.build.Tier;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +13,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Runs whole applications with discovery and configuration through the faults of a {@link Scenario}, under an {@link Oracle}. */
-@Tag("long")
 @Tag("nightly")
 @ExtendWith(OutputCaptureExtension.class)
 class ApplicationFaultsTests {
@@ -21,10 +21,17 @@ class ApplicationFaultsTests {
 
     static LongStream seeds() {
         String[] range =
-                System.getProperty("faults.seeds", Tier.choose("1..3", "1..25")).split("\\.\\.", 2);
+                System.getProperty("faults.seeds", Tier.choose("2..3", "2..25")).split("\\.\\.", 2);
         return LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]));
     }
 
+    @Tag("medium")
+    @Test
+    void beansHealthAndListsAreRightWithTheFirstSeed(@TempDir Path directory, CapturedOutput log) {
+        beansHealthAndListsAreRight(1, directory, log);
+    }
+
+    @Tag("long")
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void beansHealthAndListsAreRight(long seed, @TempDir Path directory, CapturedOutput log) {

@@ -33,7 +33,7 @@ import tools.jackson.databind.JsonNode;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterIT {
 
-    private static final String SECRET = "a secret for the integration test";
+    private static final String SECRET = "random-key:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
     private static final int WRITES = 1000;
     private static final int WARM_UP_WRITES = 300;
     private static final int RACES = 20;

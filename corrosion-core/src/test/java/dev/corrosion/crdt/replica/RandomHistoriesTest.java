@@ -2,7 +2,6 @@ package dev.corrosion.crdt.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.build.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,13 +40,15 @@ class RandomHistoriesTest {
         this.directory = directory;
     }
 
-    @LongerAtNight
+    @Tag("medium")
+    @Tag("nightly")
     @Test
     void followsModelWhenMergingSingleChanges() throws IOException {
         runSeeds("stores", RandomHistory::run);
     }
 
-    @LongerAtNight
+    @Tag("medium")
+    @Tag("nightly")
     @Test
     void followsModelWhenMergingWholeVersions() throws IOException {
         runSeeds("nodes", NodeHistory::run);

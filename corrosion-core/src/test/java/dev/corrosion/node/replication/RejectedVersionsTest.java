@@ -17,7 +17,7 @@ class RejectedVersionsTest {
 
     private final RejectedVersions rejections = new RejectedVersions();
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void limitsRememberedVersionsUntilSomeAreRemoved() {
         for (int i = 1; i <= RejectedVersions.MAX_RANGES; i++) {

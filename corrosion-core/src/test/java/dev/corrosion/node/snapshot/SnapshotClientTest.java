@@ -43,10 +43,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fetches of a snapshot over links that break. */
+@Tag("medium")
 class SnapshotClientTest {
 
     private static final ActorId PEER = new ActorId(new UUID(0, 1));

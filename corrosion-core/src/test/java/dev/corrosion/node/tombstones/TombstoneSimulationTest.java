@@ -2,7 +2,6 @@ package dev.corrosion.node.tombstones;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.query.Seeds;
 import java.sql.SQLException;
 import java.util.List;
@@ -19,7 +18,8 @@ class TombstoneSimulationTest {
 
     private static final int STEPS = Integer.getInteger("tombstone.steps", 300);
 
-    @LongerAtNight
+    @Tag("medium")
+    @Tag("nightly")
     @Test
     void keepsRowsDeletedAndNodesEqual() throws SQLException {
 
@@ -48,7 +48,7 @@ class TombstoneSimulationTest {
         assertThat(collected).as("something must have been collected").isPositive();
     }
 
-    @Tag("long")
+    @Tag("medium")
     @ParameterizedTest
     @EnumSource(
             value = TombstoneWorld.Fault.class,

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /** Acknowledged writes survive a crash, whatever applications, tools and people do with the files meanwhile. */
+@Tag("medium")
 @Needs(Capability.INODES)
 class FilesInUseTest {
 
@@ -85,7 +86,6 @@ class FilesInUseTest {
         requireRows(rounds);
     }
 
-    @Tag("long")
     @Test
     void survivesCopiesOfTheDirectoryByTheApplication() throws Exception {
         int rounds = 20;
@@ -266,7 +266,6 @@ class FilesInUseTest {
         }
     }
 
-    @Tag("long")
     @Test
     void endsWhenAnotherNodeHasTakenTheLock() throws Exception {
         try (OtherProcess node = new OtherProcess(file)) {

@@ -19,9 +19,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import javax.security.auth.x500.X500Principal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("medium")
 class ClusterAuthorityTest {
 
     private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");

@@ -47,7 +47,7 @@ class DerivedKeyFileTest {
         ignoresDamageAtEvery(70);
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void ignoresDamageAnywhereInTheFile() throws IOException {
         ignoresDamageAtEvery(7);
@@ -87,7 +87,7 @@ class DerivedKeyFileTest {
                 .hasValueSatisfying(kept -> assertThat(kept.getPrivate()).isEqualTo(derived.getPrivate()));
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void derivesKeyOnceAndAgainForAnotherSecret() {
         String secret = "used by this test only";

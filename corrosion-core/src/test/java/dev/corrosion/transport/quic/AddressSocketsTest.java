@@ -53,7 +53,7 @@ class AddressSocketsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("medium")
     void followsAddedAndRemovedAddresses() {
         try (TestNode all = openOnAllAddresses("127.0.0.1");
                 TestNode a = TestNode.open(

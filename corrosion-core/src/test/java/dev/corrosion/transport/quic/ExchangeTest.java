@@ -23,6 +23,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("medium")
 class ExchangeTest {
 
     private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);

@@ -19,7 +19,7 @@ class LostPeerTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("medium")
     void detectsLostPeerBeforeIdleTimeout() throws Exception {
         try (TestNode b = TestNode.open();
                 Relay relay = new Relay(b.address());
@@ -38,7 +38,7 @@ class LostPeerTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("medium")
     void closesAfterPauseWhileHandshakeIsUnconfirmed() throws Exception {
         try (TestNode b = TestNode.open();
                 Relay relay = new Relay(b.address());
@@ -60,7 +60,7 @@ class LostPeerTest {
         }
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void keepsIdleLinkOpen() {
         try (TestNode a = TestNode.open(LostPeerTest::shortTimeout);
@@ -87,7 +87,7 @@ class LostPeerTest {
         }
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void acceptsManySimultaneousConnections() {
         List<TestNode> nodes = new ArrayList<>();

@@ -114,7 +114,7 @@ class RefusalTest {
         }
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void refusesClientWithOtherProtocol() {
         NodeIdentity member = ONE.issue(new ActorId(UUID.randomUUID()), Instant.now(), List.of());

@@ -95,7 +95,7 @@ class RenewalTest {
         }
     }
 
-    @Tag("long")
+    @Tag("medium")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void replacesLinkWhoseHandshakeEndsAfterRenewal(boolean bothRenew) throws Exception {
@@ -154,7 +154,7 @@ class RenewalTest {
         return numbers;
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void completesExchangeOnOldLink() {
         try (TestNode a = TestNode.open();
@@ -183,7 +183,7 @@ class RenewalTest {
         }
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void keepsLinkThatOnlyPeerCanReplaceUntilAttemptsFail() throws Exception {
         InetSocketAddress closedPort;

@@ -30,6 +30,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests applications without a node, which register through an agent and discover others through it. */
+@Tag("medium")
 @NullUnmarked
 class AgentClientTests {
 
@@ -156,7 +157,6 @@ class AgentClientTests {
                 assertThat(discovery(second).getInstances("orders")).isEmpty());
     }
 
-    @Tag("long")
     @Test
     @Needs(Capability.LOOPBACK_NETWORK)
     void followsAddressOfItsHostWithItsManagementServer() {

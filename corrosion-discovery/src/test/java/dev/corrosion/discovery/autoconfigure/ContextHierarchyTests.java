@@ -14,7 +14,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
 /** Context hierarchies with the node in a parent context without a web server, and web servers in child contexts. */
-@Tag("long")
+@Tag("medium")
 @NullUnmarked
 class ContextHierarchyTests {
 

@@ -31,7 +31,7 @@ import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
 
 /** A gateway with the discovery locator and routes of its own. All services answer with the path that they get. */
-@Tag("long")
+@Tag("medium")
 @NullUnmarked
 @ExtendWith(OutputCaptureExtension.class)
 class DiscoveryLocatorTests {

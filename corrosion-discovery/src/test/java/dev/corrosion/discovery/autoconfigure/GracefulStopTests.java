@@ -42,6 +42,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
 /** Shutdown of applications, as seen by others, with real nodes on the loopback interface. */
+@Tag("medium")
 @NullUnmarked
 class GracefulStopTests {
 
@@ -114,7 +115,6 @@ class GracefulStopTests {
         assertThat(closed).succeedsWithin(DELAY.dividedBy(2));
     }
 
-    @Tag("long")
     @Test
     void leavesTheClusterBeforeWebServerDrainsIfItCannotWrite() {
         ConfigurableApplicationContext client =
@@ -134,7 +134,6 @@ class GracefulStopTests {
         assertThat(app.instancesWhenDraining).isZero();
     }
 
-    @Tag("long")
     @Test
     void publishesStatusAndRefusalOfTrafficOnceItCanWriteAgain() {
         ConfigurableApplicationContext server = run("server", WebApplicationType.NONE, "corrosion.discovery.port=80");
@@ -157,7 +156,6 @@ class GracefulStopTests {
         await().until(() -> node.query(statuses).isEmpty());
     }
 
-    @Tag("long")
     @Test
     void rollingShutdownCausesNoFailedRequests() {
         ConfigurableApplicationContext client =

@@ -40,7 +40,6 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
 /** Discovery between WebFlux, MVC and non-web applications with real nodes on the loopback interface. */
-@Tag("long")
 @NullUnmarked
 class RealClusterTests {
 
@@ -90,6 +89,7 @@ class RealClusterTests {
                                 .getPort();
     }
 
+    @Tag("medium")
     @Test
     void addsFewThreadsToAnApplicationAndEndsThemWithIt() {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
@@ -134,7 +134,7 @@ class RealClusterTests {
         assertThat(flux.isActive()).isTrue();
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void findsRestartedApplication() {
         ConfigurableApplicationContext first = run("first", WebApplicationType.REACTIVE);
@@ -155,6 +155,7 @@ class RealClusterTests {
                                 .hasSize(2));
     }
 
+    @Tag("medium")
     @Test
     void copiesOfOneDatabaseTakeNewIdentitiesAndLoseNoWrite() throws IOException {
         ConfigurableApplicationContext seed =

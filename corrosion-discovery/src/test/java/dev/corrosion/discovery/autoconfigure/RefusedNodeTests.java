@@ -42,7 +42,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 
 /** A rollout whose new instances cannot join the cluster must stop before it has replaced the good ones. */
-@Tag("long")
+@Tag("medium")
 @NullUnmarked
 @ExtendWith(OutputCaptureExtension.class)
 class RefusedNodeTests {

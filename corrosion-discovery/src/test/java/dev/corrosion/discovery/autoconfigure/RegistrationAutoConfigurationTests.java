@@ -42,6 +42,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
+@Tag("medium")
 @NullUnmarked
 @ExtendWith(OutputCaptureExtension.class)
 class RegistrationAutoConfigurationTests {
@@ -261,7 +262,6 @@ class RegistrationAutoConfigurationTests {
         await().untilAsserted(() -> assertThat(applications.services("status")).containsExactly("UP"));
     }
 
-    @Tag("long")
     @ParameterizedTest
     @CsvSource({
         "port, 70000, 65535",

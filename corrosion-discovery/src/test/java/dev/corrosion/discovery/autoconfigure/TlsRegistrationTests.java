@@ -31,7 +31,7 @@ import org.springframework.web.client.RestClient;
 
 /** Web servers with TLS on the loopback address, whose name is localhost. */
 @NullUnmarked
-@Tag("long")
+@Tag("medium")
 @ExtendWith(OutputCaptureExtension.class)
 class TlsRegistrationTests {
 

@@ -42,6 +42,7 @@ import reactor.core.publisher.Mono;
  * After each step of random histories, the catalogue in memory must equal the SQL views, kept answers must equal new ones, and
  * exactly those blocking queries must end whose answer has changed.
  */
+@Tag("medium")
 @NullUnmarked
 class LookupOracleTests {
 

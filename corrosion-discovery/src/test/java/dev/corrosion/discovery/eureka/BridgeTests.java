@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node of another cluster stands for Eureka here. {@code src/test/eureka/clients.py} follows the guide with a real one. */
+@Tag("medium")
 class BridgeTests {
 
     private static final Map<String, ?> LONG_LEASE = Map.of("leaseInfo", Map.of("durationInSecs", 3600));

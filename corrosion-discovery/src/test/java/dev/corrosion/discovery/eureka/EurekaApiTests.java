@@ -36,12 +36,14 @@ import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.cloud.client.ServiceInstance;
 import tools.jackson.databind.JsonNode;
 
 /** What a single node does beyond the answers that {@link EurekaRecordingTests} compares with Eureka's. */
+@Tag("medium")
 class EurekaApiTests {
 
     private static final Map<String, String> XML = Map.of("Content-Type", "application/xml");

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /** Clients that change servers, with real nodes connected by an in-memory network. */
+@Tag("medium")
 class EurekaClusterTests {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -96,7 +97,6 @@ class EurekaClusterTests {
         assertThat(agents).allSatisfy(agent -> assertThat(agent.statuses()).isEmpty());
     }
 
-    @Tag("long")
     @Test
     void keepsMovedInstanceWhoseLeaseExpiresAtAgentThatIsCutOff() {
         first.register("orders", "a", Map.of());
@@ -111,7 +111,6 @@ class EurekaClusterTests {
         assertThat(agents).allSatisfy(agent -> assertThat(agent.healthy()).containsExactly("a"));
     }
 
-    @Tag("long")
     @Test
     void listsInstanceOnceThatHasRegisteredOnBothSidesOfPartition() {
         isolateFirst();
@@ -129,7 +128,6 @@ class EurekaClusterTests {
         assertThat(agents).allSatisfy(agent -> assertThat(agent.healthy()).containsExactly("a"));
     }
 
-    @Tag("long")
     @Test
     void keepsInstancesOfDeadAgentForTheirExtendedLease() {
         first.register("orders", "running", Map.of());
@@ -156,7 +154,6 @@ class EurekaClusterTests {
     }
 
     @Test
-    @Tag("long")
     void keepsLastResortWhileCutOffAndRestoresBothSidesWithoutRegistration() {
         first.register("orders", "minority", Map.of());
         second.register("stock", "majority", Map.of());

@@ -28,6 +28,7 @@ import tools.jackson.databind.JsonNode;
  * Replays requests, and compares the answers with those of a real Eureka server, which {@code src/test/eureka/record.py} has
  * recorded. Each allowance below is among the differences in docs/reference/eureka-api.md.
  */
+@Tag("medium")
 class EurekaRecordingTests {
 
     /** Times, and what only a delta needs. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the chooser with round robin on random services, with the same calls. {@code -Dchooser.seeds=1000} runs more. */
-@Tag("long")
+@Tag("medium")
 @Tag("nightly")
 class ChooserOracleTests {
 

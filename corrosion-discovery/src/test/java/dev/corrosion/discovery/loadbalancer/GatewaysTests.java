@@ -37,7 +37,7 @@ import org.springframework.web.servlet.function.ServerResponse;
 import reactor.core.Disposable;
 
 /** Both kinds of Spring Cloud Gateway. The header {@code service} names the target, and {@code /retried} has a retry filter. */
-@Tag("long")
+@Tag("medium")
 @NullUnmarked
 class GatewaysTests {
 

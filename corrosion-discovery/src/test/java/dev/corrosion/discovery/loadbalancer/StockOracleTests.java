@@ -45,7 +45,7 @@ import org.springframework.http.HttpHeaders;
  * Runs the same calls and faults through Spring Cloud's round robin and through the adaptive load balancer, and compares
  * what the instances have received. {@code -Dstock.seed=2} gives other scripts, and {@code -Dstock.only=FEIGN} selects some.
  */
-@Tag("long")
+@Tag("medium")
 @Tag("nightly")
 @NullUnmarked
 class StockOracleTests {

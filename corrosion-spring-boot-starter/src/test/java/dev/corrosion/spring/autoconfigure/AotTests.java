@@ -107,7 +107,7 @@ class AotTests {
         return generation;
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     @CompileWithForkedClassLoader
     @SuppressWarnings("unchecked") // the generated initializer accepts this context

@@ -35,7 +35,7 @@ import reactor.core.publisher.Sinks;
 
 /** Tests a node in a parent context with web servers in child contexts. */
 @NullUnmarked // a null fails the test anyway
-@Tag("long")
+@Tag("medium")
 class ContextHierarchyTests {
 
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(60);

@@ -113,7 +113,7 @@ class RenewedStreamsTests {
     }
 
     /** Rows change while the context is paused, and slow subscribers are anywhere in their events when it happens. */
-    @Tag("long")
+    @Tag("medium")
     @Test
     void subscribersEqualTheirQueryAfterPauses() {
         runner.run(context -> {

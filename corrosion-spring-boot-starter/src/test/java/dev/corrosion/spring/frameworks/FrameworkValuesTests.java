@@ -59,6 +59,7 @@ import org.jooq.DSLContext;
 import org.jooq.Field;
 import org.jooq.Record;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
@@ -82,6 +83,7 @@ import org.springframework.util.ReflectionUtils;
  * Tests all combinations of value types and persistence frameworks: each framework stores a value in the same format as
  * {@link CorrosionTemplate}, and each reads it back unchanged, also in another default time zone.
  */
+@Tag("medium")
 class FrameworkValuesTests {
 
     enum Colour {

@@ -37,7 +37,7 @@ class JobOracleTests {
 
     /** The third instance comes after the one-time jobs, and in the middle of the slow ones. */
     @Test
-    @Tag("long")
+    @Tag("medium")
     void threeInstancesRunAsSpringDoesOnOne() {
         compare(List.of(0, 0, 19));
     }

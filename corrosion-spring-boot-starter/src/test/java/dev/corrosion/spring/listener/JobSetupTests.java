@@ -164,7 +164,7 @@ class JobSetupTests {
     }
 
     @Test
-    @Tag("long")
+    @Tag("medium")
     void rollingUpdateKeepsARateAndRepeatsAOneTimeJobAtItsEnd() {
         instance("old", Scheduling.class, Deployed.class).run(old -> {
             cluster.join(old, 2);
@@ -219,7 +219,7 @@ class JobSetupTests {
     }
 
     @Test
-    @Tag("long")
+    @Tag("medium")
     void longJobDoesNotHoldUpOthersAndFailuresReachTheErrorHandler() {
         List<Throwable> handled = new CopyOnWriteArrayList<>();
         ThreadPoolTaskScheduler oneThread = new ThreadPoolTaskScheduler();

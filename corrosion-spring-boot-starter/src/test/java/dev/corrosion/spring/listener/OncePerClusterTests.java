@@ -27,6 +27,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import reactor.core.publisher.Mono;
 
 /** Tests scheduled methods that one instance runs, with real nodes. */
+@Tag("medium")
 class OncePerClusterTests {
 
     private static final Statement RUNS = Statement.of("SELECT run FROM corrosion_scheduled_runs");
@@ -185,7 +186,6 @@ class OncePerClusterTests {
     }
 
     @Test
-    @Tag("long")
     void namesBelongToTheApplicationUnlessItGivesAGroup() {
         Statement names = Statement.of("SELECT listener FROM corrosion_listeners");
         runner("a", Cleanup.class)

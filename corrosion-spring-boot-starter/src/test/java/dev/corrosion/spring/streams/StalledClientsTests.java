@@ -49,7 +49,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** HTTP clients of a WebFlux application that stop reading a large live result. */
-@Tag("long")
+@Tag("medium")
 class StalledClientsTests {
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -13,7 +13,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.aot.AbstractAotProcessor.Settings;
 
 /** Tests ahead-of-time processing as performed by the build plugins. */
-@Tag("long")
+@Tag("medium")
 class BuildTimeTests {
 
     @SpringBootConfiguration

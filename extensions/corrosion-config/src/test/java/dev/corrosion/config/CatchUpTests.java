@@ -23,6 +23,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** Tests starts of an application whose copy of the configuration is out of date. */
+@Tag("medium")
 @ExtendWith(OutputCaptureExtension.class)
 class CatchUpTests {
 
@@ -53,7 +54,6 @@ class CatchUpTests {
     }
 
     @Test
-    @Tag("long")
     void badValueThatWasCorrectedOnAPeerDoesNotStopTheStart(CapturedOutput output) {
         fleet.set("pool.size=2O");
         assertThatThrownBy(() -> fleet.run(Beans.class)).hasRootCauseInstanceOf(NumberFormatException.class);
@@ -62,7 +62,6 @@ class CatchUpTests {
     }
 
     @Test
-    @Tag("long")
     void withoutAPeerTheStartUsesItsCopyAndSaysSo(CapturedOutput output) {
         fleet.set("pool.size=1");
         fleet.run(Beans.class).close();
@@ -73,7 +72,6 @@ class CatchUpTests {
     }
 
     @Test
-    @Tag("long")
     void databaseOfAnImageThatNeverMetItsClusterIsNoCopy() {
         fleet.run(Beans.class, "--corrosion.cluster.bootstrap=").close();
         fleet.set("pool.size=1");

@@ -48,6 +48,7 @@ import org.springframework.context.event.EventListener;
 import org.sqlite.SQLiteDataSource;
 
 /** Tests what good and bad changes of the table do to a running application. */
+@Tag("medium")
 @ExtendWith(OutputCaptureExtension.class)
 @NullUnmarked
 class ChangeTests {
@@ -88,7 +89,6 @@ class ChangeTests {
         rejectAndCorrect("--spring.jmx.enabled=true", output);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"--spring.cloud.bootstrap.enabled=true", "agent"})
     void rejectAndCorrect(String mode, CapturedOutput output) {

@@ -13,6 +13,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -31,6 +32,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.validation.annotation.Validated;
 
 /** Tests that a change runs no code of the application twice, and that a rejected one leaves nothing behind. */
+@Tag("medium")
 @NullUnmarked
 class RollbackTests {
 

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -20,6 +21,7 @@ import org.springframework.cloud.context.scope.GenericScope;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests changes of routes in both gateways, while requests arrive. */
+@Tag("medium")
 class RouteChangeTests {
 
     @ParameterizedTest

@@ -61,6 +61,7 @@ import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.TestPropertySource;
 
 /** Runs each kind of Spring test on an application whose files name a running cluster. */
+@Tag("medium")
 class TestIsolationTests {
 
     private static final String FOLDER = "isolation.folder";
@@ -224,7 +225,6 @@ class TestIsolationTests {
 
     @ParameterizedTest
     @ValueSource(classes = {Plain.class, InMemory.class})
-    @Tag("long")
     void needsNeitherSecretNorAddressNorBackupsOfProduction(Class<?> test) throws IOException {
         String properties = String.join(
                 "\n",
@@ -367,7 +367,6 @@ class TestIsolationTests {
 
     @ParameterizedTest
     @MethodSource
-    @Tag("long")
     void ignoresSourcesThatAreAddedLater(Class<?> test, String cluster) throws IOException {
         System.setProperty(LATE, cluster);
         run(test, "", context -> {
@@ -402,7 +401,6 @@ class TestIsolationTests {
     @ValueSource(
             classes = {NamesAgentInInitializer.class, NamesAgentDynamically.class, NamesAgentWithBootstrapContext.class
             })
-    @Tag("long")
     void agentOfTheTestWinsOverSourcesThatAreAddedLater(Class<?> test) throws IOException {
         System.setProperty(LATE, "corrosion.agent=not an address");
         run(test, "", context -> assertThat(context.getBean(Corrosion.class).query(GREETING))

@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.WebApplicationType;
 
 /** Tests the console behind the default security of Spring Boot, which has CSRF protection. */
+@Tag("medium")
 @NullUnmarked
 class ConsoleWithSecurityTests {
 

@@ -19,9 +19,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
+@Tag("medium")
 class StalledSessionTests {
 
     private static final long PATIENCE_MILLIS = 120_000;

@@ -60,7 +60,7 @@ class TestClusterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("medium")
     void partitionedNodesConvergeAfterHealing(TestCluster cluster) {
         TestNode one = cluster.node(0);
         TestNode two = cluster.node(1);

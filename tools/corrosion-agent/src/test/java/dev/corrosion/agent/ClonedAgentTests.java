@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Agents on cloned machines take new actor IDs while they run, and keep what is registered with them. */
-@Tag("long")
+@Tag("medium")
 class ClonedAgentTests {
 
     private final HttpClient http = HttpClient.newHttpClient();

@@ -32,7 +32,7 @@ import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** An instance that starts with a schema which the rows do not fit stops a rollout, until the advice is followed. */
-@Tag("long")
+@Tag("medium")
 class UnfitAgentTests {
 
     private static final String WIDE = "CREATE TABLE orders (id INTEGER PRIMARY KEY, state TEXT);";

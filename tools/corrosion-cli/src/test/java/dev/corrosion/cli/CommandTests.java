@@ -98,7 +98,7 @@ class CommandTests {
         assertThat(command.err()).contains("Did you mean").contains("query");
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void explainsThatNoAgentAnswers() {
         Result agentMissing = TestAgent.runWithoutAgent("members", "--agent=http://127.0.0.1:1");

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What all commands share: arguments, standard output and memory. {@code .ci/distribution} tests the start script. */
+@Tag("medium")
 @NullUnmarked
 class InvocationTests {
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("medium")
 @NullUnmarked
 class TemplateTests {
 
@@ -198,7 +199,6 @@ class TemplateTests {
     }
 
     @Test
-    @Tag("long")
     @Needs(Capability.POSIX_SHELL)
     void repeatsFailedCommandInNextRun() throws IOException {
         String task = failingOnce("false");
@@ -225,7 +225,6 @@ class TemplateTests {
     }
 
     @Test
-    @Tag("long")
     void repeatsFailedRenderingWithoutChangeOfData() throws Throwable {
         whileFollowing(failingOnce("{ echo '{% for %}' > nginx.peb; false; }"), () -> {
             awaitRuns(2); // follows an attempt with the invalid template
@@ -236,7 +235,6 @@ class TemplateTests {
     }
 
     @Test
-    @Tag("long")
     @Needs(Capability.POSIX_SHELL)
     void endsHangingCommandWithItsChildren() throws IOException {
         String seconds = "3600." + ProcessHandle.current().pid();

@@ -37,6 +37,7 @@ import org.springframework.boot.health.contributor.CompositeHealthContributor;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Applications whose tables are in a named database. */
+@Tag("medium")
 @NullUnmarked
 class NamedDatabaseTests {
 
@@ -119,7 +120,6 @@ class NamedDatabaseTests {
     }
 
     @Test
-    @Tag("long")
     void doesNotBeginEmptyWhileTheHoldersAreAway() {
         ConfigurableApplicationContext first = cluster.start("shop-1", ORDERS, SHOP);
         write(first, "INSERT INTO orders (item) VALUES ('tea')");
@@ -140,7 +140,6 @@ class NamedDatabaseTests {
     }
 
     @Test
-    @Tag("long")
     void beginsEmptyWhenItsLostHoldersAreForgotten() {
         cluster.stop(cluster.start("shop-1", ORDERS, SHOP));
         Object id = values(cluster.bystander, "SELECT id FROM named_database_holders")
@@ -154,7 +153,6 @@ class NamedDatabaseTests {
     }
 
     @Test
-    @Tag("long")
     void ownSecretKeepsOthersOut() {
         String secret = "corrosion.database.secret=only-for-the-shop-0123456789";
         ConfigurableApplicationContext first = cluster.start("shop-1", ORDERS, SHOP, secret);

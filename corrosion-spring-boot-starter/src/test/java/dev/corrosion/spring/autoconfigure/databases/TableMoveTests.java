@@ -27,6 +27,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 
 /** An application moves its tables from the global database to a named one. */
+@Tag("medium")
 @NullUnmarked
 class TableMoveTests {
 
@@ -72,7 +73,6 @@ class TableMoveTests {
 
     /** Otherwise the copy of a slower instance would beat what the application has written after the move. */
     @Test
-    @Tag("long")
     void movedRowsDoNotCountAsTheLatestWrite() {
         String flags =
                 "CREATE TABLE flags (name TEXT PRIMARY KEY, v TEXT NOT NULL /* @corrosion latest-write-wins */);";
@@ -89,7 +89,6 @@ class TableMoveTests {
     }
 
     @Test
-    @Tag("long")
     void movesRowsAndWhatListenersHaveHandled() {
         ConfigurableApplicationContext former = cluster.start("shop-1", ORDERS + LINES, TableMoveTests::mailer);
         write(former, "INSERT INTO orders VALUES (1, 'mailed', x'00ff')");
@@ -145,7 +144,6 @@ class TableMoveTests {
     }
 
     @Test
-    @Tag("long")
     void movesWithoutTriggersAfterIgnore() {
         String schema = ORDERS + """
                 CREATE TABLE outbox (id INTEGER PRIMARY KEY);
@@ -164,7 +162,6 @@ class TableMoveTests {
     }
 
     @Test
-    @Tag("long")
     void waitsForTheFormerReleaseAndReportsLaterWrites() {
         ConfigurableApplicationContext former = cluster.start("shop-1", ORDERS);
         ConfigurableApplicationContext other = cluster.start("import-1", ORDERS);
@@ -185,7 +182,6 @@ class TableMoveTests {
     }
 
     @Test
-    @Tag("long")
     void doesNotMoveFromCopyThatMayLackTheLastWrites() {
         ConfigurableApplicationContext first = cluster.start("shop-1", ORDERS);
         ConfigurableApplicationContext last = cluster.start("shop-2", ORDERS);

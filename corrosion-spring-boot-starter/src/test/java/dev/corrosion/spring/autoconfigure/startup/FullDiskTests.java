@@ -21,7 +21,7 @@ import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
 /** A node on a small file system, where SQLite behaves as on any full disk. */
-@Tag("long")
+@Tag("medium")
 class FullDiskTests {
 
     private final Path directory;

@@ -9,6 +9,7 @@ import dev.corrosion.dns.DnsClient;
 import dev.corrosion.http.autoconfigure.HttpServerLifecycle;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
@@ -16,6 +17,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** An application without a node answers from the catalogue of its agent. */
+@Tag("medium")
 @NullUnmarked
 class DnsWithAgentTests {
 

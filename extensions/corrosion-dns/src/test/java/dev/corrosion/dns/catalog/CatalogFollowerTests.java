@@ -9,11 +9,13 @@ import dev.corrosion.dns.Catalogue;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.test.TestCluster;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.mockito.AdditionalAnswers;
 import org.mockito.Mockito;
 import reactor.core.publisher.Flux;
 
+@Tag("medium")
 class CatalogFollowerTests {
 
     /** A registration returns when the catalogue has it, and its caller may ask DNS before the stream of changes has run. */

@@ -29,6 +29,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
 /** Tests the HTTP API on its own port, in an application without a web server. */
+@Tag("medium")
 @NullUnmarked
 class OwnPortTests {
 
@@ -188,7 +189,6 @@ class OwnPortTests {
                 });
     }
 
-    @Tag("long")
     @Test
     void reloadedSslBundleAppliesToNewConnections() throws Exception {
         Certificates before = new Certificates();

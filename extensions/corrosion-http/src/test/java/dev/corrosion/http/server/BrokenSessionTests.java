@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Sinks;
 
 /** Tests clients whose connection is cut or stalls. */
+@Tag("medium")
 @NullUnmarked
 class BrokenSessionTests {
     private static final Statement ALL = Statement.of("SELECT id, title FROM todo");
@@ -156,7 +157,6 @@ class BrokenSessionTests {
     }
 
     @Test
-    @Tag("long")
     void failsOverWhileSending() {
         try (CorrosionClient both = connect(120, relay.port(), agent.port())) {
             relay.stalled = true;
@@ -167,7 +167,6 @@ class BrokenSessionTests {
     }
 
     @Test
-    @Tag("long")
     void hidesNoOwnWrite(@TempDir Path other) throws IOException {
         try (TestServer lagging = TestServer.start(other);
                 CorrosionClient both = connect(8, relay.port(), lagging.port())) {

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the contract with a client whose connections are cut, so that it returns to its agent or fails over. */
+@Tag("medium")
 @NullUnmarked
 class ClientContractTests extends CorrosionContract {
     private Relay toFirst;
@@ -71,7 +72,6 @@ class ClientContractTests extends CorrosionContract {
     }
 
     @Test
-    @Tag("long")
     void subscribesThroughAStall() {
         toFirst.silently.set(true);
         subscribes(4);

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 
 /** Tests applications that use a node as their agent, over real connections. */
+@Tag("medium")
 @NullUnmarked
 class ClientSessionTests {
 
@@ -222,7 +223,6 @@ class ClientSessionTests {
     }
 
     @Test
-    @Tag("long")
     void cleansUpWhenTheAgentCanWriteAgain() {
         client.write(insert(1, "a"));
         client.onDisconnect("rows", Statement.of("DELETE FROM todo"));

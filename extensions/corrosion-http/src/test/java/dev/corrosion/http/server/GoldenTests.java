@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * and its body, and lines with {@code <} the status and headers of the response. The lines of the response body have no prefix;
  * for streams, only the first lines are recorded. Times are replaced by 0, random IDs by names.
  */
+@Tag("medium")
 @NullUnmarked
 class GoldenTests {
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that connections of clients that try to exhaust the server are closed, while other clients are served. */
+@Tag("medium")
 @NullUnmarked
 class HostileClientTests {
 
@@ -84,7 +85,6 @@ class HostileClientTests {
     }
 
     @Test
-    @Tag("long")
     void closesConnectionWithSlowHeader() throws Exception {
         try (Socket socket = connect()) {
             send(socket, "GET /v1/health HTTP/1.1\r\nX: ");
@@ -94,7 +94,6 @@ class HostileClientTests {
     }
 
     @Test
-    @Tag("long")
     void closesConnectionWithSlowBody() throws Exception {
         try (Socket socket = connect()) {
             send(

@@ -10,10 +10,12 @@ import java.util.List;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests HTTP/2 without TLS, by prior knowledge, on the same port as HTTP/1.1. */
+@Tag("medium")
 @NullUnmarked
 class Http2Tests {
 

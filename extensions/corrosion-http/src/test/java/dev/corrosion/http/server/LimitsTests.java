@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the limits of requests, results and connections. */
+@Tag("medium")
 @NullUnmarked
 class LimitsTests {
 
@@ -106,7 +107,6 @@ class LimitsTests {
         assertThat(raw("GET /" + "x".repeat(5000) + " HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 414");
     }
 
-    @Tag("long")
     @Test
     void closesSilentConnections() throws IOException {
         assertThat(raw()).isEmpty();
@@ -248,7 +248,6 @@ class LimitsTests {
     }
 
     @Test
-    @Tag("long")
     void closesConnectionThatDoesNotRead() throws Exception {
         node.corrosion.write(Statement.of("INSERT INTO todo (id, data) VALUES (1, zeroblob(1000000))"));
         try (Socket socket = new Socket()) {

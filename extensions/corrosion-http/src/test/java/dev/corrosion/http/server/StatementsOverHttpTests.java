@@ -130,7 +130,7 @@ class StatementsOverHttpTests {
                 .contains("{\"row\":[1,[\"two\",\"one\"]]}");
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void streamsLargeResult() {
         String sql = "\"WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 200000)"

@@ -184,7 +184,7 @@ class StreamsOverHttpTests {
         }
     }
 
-    @Tag("long")
+    @Tag("medium")
     @Test
     void abortsStreamOfSlowClientAfterErrorEvent() throws Exception {
         node.close();

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The three cases in which data has to be restored. */
+@Tag("medium")
 @NullUnmarked
 class BackupTests {
 
@@ -63,7 +64,6 @@ class BackupTests {
                 .toArray(String[]::new));
     }
 
-    @Tag("long")
     @Test
     void flushesTheDirectoriesOfNewNames() throws IOException {
         Path backups = Files.createDirectory(directory.resolve("backups"));
@@ -187,7 +187,6 @@ class BackupTests {
     }
 
     @Test
-    @Tag("long")
     void warnsIfNodeHasNotReachedItsCluster() throws IOException {
         try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
                 Corrosion alone = Corrosion.open(CorrosionOptions.builder()

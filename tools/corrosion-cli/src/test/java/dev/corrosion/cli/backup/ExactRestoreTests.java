@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code restore --table} writes all that the backup has of a table and nothing else, or says what differs. */
+@Tag("medium")
 class ExactRestoreTests {
 
     private static final String OUTBOX = """

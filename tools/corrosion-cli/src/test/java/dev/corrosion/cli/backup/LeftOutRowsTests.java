@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands in the warning of a node bring back the rows that its snapshot has left out. */
-@Tag("long")
+@Tag("medium")
 class LeftOutRowsTests {
 
     private static final Pattern COMMAND = Pattern.compile("corrosion (restore \\S+ --table \\w+)");

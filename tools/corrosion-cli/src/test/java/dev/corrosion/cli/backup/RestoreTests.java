@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damaged backups, and the modes and owners of files. */
+@Tag("medium")
 @NullUnmarked
 @Needs({Capability.UNIX_FILES, Capability.SYMBOLIC_LINKS})
 class RestoreTests {
@@ -151,7 +152,6 @@ class RestoreTests {
     }
 
     @Test
-    @Tag("long")
     void restoresLargeRows() {
         for (int id = 0; id < 40; id++) {
             agent.write("INSERT INTO todo (id, data) VALUES (?, zeroblob(900000))", id);

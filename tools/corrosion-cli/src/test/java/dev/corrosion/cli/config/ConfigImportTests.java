@@ -18,10 +18,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code config import} and {@code config export} by examples. */
+@Tag("medium")
 class ConfigImportTests {
 
     private static final String ON = "spring.config.activate.on-profile: ";

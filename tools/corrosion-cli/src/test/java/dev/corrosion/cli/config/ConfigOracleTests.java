@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Imports generated files, each time over those before, and compares the result with Spring Boot's reading of them. */
+@Tag("medium")
 class ConfigOracleTests {
 
     private static final List<String> PROFILES = List.of("dev", "prod", "eu-west", "default");

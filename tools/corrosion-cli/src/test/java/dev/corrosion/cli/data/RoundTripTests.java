@@ -18,11 +18,13 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Export and import give the same table, for generated tables and values. {@code -Droundtrip.seeds} runs more. */
+@Tag("medium")
 class RoundTripTests {
 
     private static final List<String> TYPES =
