@@ -83,10 +83,13 @@ class QuicTransportTest {
     void deliversFrameOfMaximumSize() {
         try (TestNode a = TestNode.open();
                 TestNode b = TestNode.open()) {
+            // Such a frame fits only into an empty queue, and that of a new link may still hold the greeting.
+            a.transport().sendFrame(b.address(), Payloads.raw(numbered(0, 8)));
+            await().until(() -> b.listener().frames.size() == 1);
             byte[] frame = numbered(7, dev.corrosion.transport.Transport.MAX_FRAME_BYTES);
             a.transport().sendFrame(b.address(), Payloads.raw(frame));
-            await().until(() -> b.listener().frames.size() == 1);
-            assertThat(b.listener().frames.get(0).payload()).isEqualTo(frame);
+            await().until(() -> b.listener().frames.size() == 2);
+            assertThat(b.listener().frames.get(1).payload()).isEqualTo(frame);
         }
     }
 
