@@ -81,7 +81,6 @@
     <jazzer.version>0.30.0</jazzer.version>
     <spotless.version>3.0.0</spotless.version>
     <palantir-java-format.version>2.80.0</palantir-java-format.version>
-    <maven-clean-plugin.version>3.2.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.14.1</maven-compiler-plugin.version>
     <maven-jar-plugin.version>3.4.1</maven-jar-plugin.version>
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
@@ -597,15 +596,6 @@
       </properties>
       <build>
         <plugins>
-          <plugin>
-            <!-- The root has no classes, and other steps of CI use its folder target at the same time. -->
-            <artifactId>maven-clean-plugin</artifactId>
-            <version>${maven-clean-plugin.version}</version>
-            <inherited>false</inherited>
-            <configuration>
-              <skip>true</skip>
-            </configuration>
-          </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>

@@ -27,7 +27,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The steps of ".ci/run all".
+        # The steps of ".ci/run all". The step "applications" runs "release" first.
         step: [lint, verify, medium, long, browser, postgres, eureka, distribution, applications]
     steps:
       - uses: actions/checkout@v6
