@@ -368,9 +368,14 @@ public final class Subscriptions implements AutoCloseable {
             }
             SharedQuery made = make(identity, statement, evaluation);
             made.enter(fromStart);
-            if (known == null ? queries.putIfAbsent(identity, made) == null : queries.replace(identity, known, made)) {
-                following.begin(made);
-                return made;
+            // Another subscriber must not join before the query has begun. This monitor holds it in SharedQuery.enter.
+            synchronized (made) {
+                if (known == null
+                        ? queries.putIfAbsent(identity, made) == null
+                        : queries.replace(identity, known, made)) {
+                    following.begin(made);
+                    return made;
+                }
             }
         }
     }

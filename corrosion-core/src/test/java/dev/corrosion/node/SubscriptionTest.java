@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -75,6 +76,24 @@ class SubscriptionTest {
 
     private static void await(org.awaitility.core.ThrowingRunnable assertion) {
         Awaitility.await().untilAsserted(assertion);
+    }
+
+    /** The lock of the updater's queue stops the first subscriber after it has created the query, and before it begins it. */
+    @Test
+    void servesSubscribersThatAskForANewQueryAtTheSameTime() {
+        Object queue = FieldSupport.extraction().fieldValue("subscriptions.following.arrivals", Object.class, node);
+        List<SubscriptionEvent> first = new CopyOnWriteArrayList<>();
+        List<SubscriptionEvent> second = new CopyOnWriteArrayList<>();
+        synchronized (queue) {
+            for (List<SubscriptionEvent> events : List.of(first, second)) {
+                Thread subscriber = new Thread(() -> node.subscribe(TITLES).subscribe(events::add));
+                subscriber.start();
+                await(() -> assertThat(subscriber.getState()).isEqualTo(Thread.State.BLOCKED));
+            }
+        }
+
+        await(() -> assertThat(first).hasSize(2));
+        await(() -> assertThat(second).hasSize(2));
     }
 
     @Test
