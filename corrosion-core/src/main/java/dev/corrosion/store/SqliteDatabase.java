@@ -14,7 +14,6 @@ import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.store.sqlite.SqliteVersion;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
@@ -156,12 +155,9 @@ final class SqliteDatabase implements Database {
         return file.resolveSibling(file.getFileName() + "-wal");
     }
 
-    private static long size(Path file) {
-        try {
-            return Files.exists(file) ? Files.size(file) : 0;
-        } catch (IOException e) {
-            throw new CorrosionException("cannot read the size of " + file + ": " + e, e);
-        }
+    /** Returns 0 for a missing file. It asks the system once, since the file may disappear between two calls. */
+    static long size(Path file) {
+        return file.toFile().length();
     }
 
     @Override
