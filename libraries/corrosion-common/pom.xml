@@ -20,7 +20,7 @@
     <!-- Only for the modules that have Netty themselves. -->
     <dependency>
       <groupId>io.netty</groupId>
-      <artifactId>netty-common</artifactId>
+      <artifactId>netty-transport</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -248,7 +248,7 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackage("dev.corrosion.transport.quic..")
             .and()
-            .haveNameNotMatching(".*\\.EventLoopThreads.*") // shared with the servers of other modules
+            .haveNameNotMatching(".*\\.(EventLoopThreads|NettyLoops).*") // shared with the servers of other modules
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.netty..");

@@ -12,6 +12,7 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.Threads;
 import dev.corrosion.spring.observation.CorrosionObservation;
 import dev.corrosion.spring.observation.StatementObservations;
 import java.time.Duration;
@@ -45,7 +46,8 @@ import reactor.core.scheduler.Schedulers;
 public final class CorrosionTemplate implements AutoCloseable {
 
     private static final int MAX_THREADS = Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE;
-    private static final int MAX_QUEUED_TASKS_PER_THREAD = Schedulers.DEFAULT_BOUNDED_ELASTIC_QUEUESIZE;
+    private static final int MAX_QUEUED_CALLS =
+            (int) Math.min(Integer.MAX_VALUE, (long) MAX_THREADS * Schedulers.DEFAULT_BOUNDED_ELASTIC_QUEUESIZE);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     /**
@@ -59,7 +61,10 @@ public final class CorrosionTemplate implements AutoCloseable {
     private final CorrosionConversions conversions;
     private final RowMappers mappers;
     private final StatementObservations observations;
-    private final Scheduler calls = Schedulers.newBoundedElastic(MAX_THREADS, MAX_QUEUED_TASKS_PER_THREAD, "corrosion");
+    private final Pool threads = new Pool("corrosion-calls", MAX_THREADS, MAX_QUEUED_CALLS);
+
+    /** Unlike the pool's own scheduler, this one interrupts a call that is cancelled. */
+    private final Scheduler calls = Schedulers.fromExecutorService(threads);
 
     /** Creates a template without JSON support. */
     public CorrosionTemplate(Corrosion corrosion, LiveStreams liveStreams) {
@@ -291,9 +296,8 @@ public final class CorrosionTemplate implements AutoCloseable {
      */
     @Override
     public void close() {
-        calls.disposeGracefully()
-                .timeout(CLOSE_TIMEOUT, Mono.fromRunnable(calls::dispose))
-                .block();
+        threads.shutdown();
+        Threads.awaitOrInterrupt(threads, CLOSE_TIMEOUT.toSeconds());
     }
 
     private Mono<List<Row>> rows(Statement statement) {

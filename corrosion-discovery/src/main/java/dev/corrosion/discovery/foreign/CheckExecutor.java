@@ -1,14 +1,12 @@
 package dev.corrosion.discovery.foreign;
 
-import dev.corrosion.internal.EventLoopThreads;
+import dev.corrosion.internal.NettyLoops;
 import dev.corrosion.internal.Pool;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -67,8 +65,7 @@ class CheckExecutor {
 
     private synchronized EventLoopGroup eventLoop() {
         if (eventLoop == null) {
-            eventLoop = new MultiThreadIoEventLoopGroup(
-                    1, new EventLoopThreads("corrosion-checks", true), NioIoHandler.newFactory());
+            eventLoop = new NettyLoops("corrosion-checks", 1, true);
         }
         return eventLoop;
     }

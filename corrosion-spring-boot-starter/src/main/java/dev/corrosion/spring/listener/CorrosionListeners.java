@@ -48,8 +48,11 @@ public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
     private final BackOff backOff;
     private final int maxAttempts;
     private final Duration joinTimeout;
+
+    /** Its threads keep an application alive that has only listeners. */
     private final Scheduler workers =
             Schedulers.newBoundedElastic(MAX_THREADS, MAX_QUEUED_TASKS_PER_THREAD, "corrosion-listener");
+
     private final List<Listener> listeners = new ArrayList<>();
     private final List<Running> running = new ArrayList<>();
     private final SharedCalls calls = new SharedCalls();

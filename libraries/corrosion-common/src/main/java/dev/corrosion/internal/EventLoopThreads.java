@@ -7,9 +7,9 @@ import io.netty.util.concurrent.FastThreadLocalThread;
  * Creates the threads of Corrosion's own event loops. They read random numbers and certificates and take short locks, for which
  * BlockHound would throw errors into them. It leaves them alone, since no code of the application runs there. Needs Netty.
  */
-public final class EventLoopThreads extends DefaultThreadFactory {
+final class EventLoopThreads extends DefaultThreadFactory {
 
-    public EventLoopThreads(String name, boolean daemon) {
+    EventLoopThreads(String name, boolean daemon) {
         super(name, daemon);
     }
 

@@ -1,7 +1,7 @@
 package dev.corrosion.transport.quic.socket;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.internal.EventLoopThreads;
+import dev.corrosion.internal.NettyLoops;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -11,7 +11,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -63,7 +62,7 @@ public final class Sockets implements AutoCloseable {
      * @param addresses addresses of this machine if the transport listens on all of them
      */
     public static Sockets bind(InetSocketAddress address, List<InetAddress> addresses) {
-        var group = new SleepingEventLoopGroup(new EventLoopThreads(THREAD_NAME, true), NioIoHandler.newFactory());
+        var group = new NettyLoops(THREAD_NAME, 1, true);
         try {
             Channel server = bind(group, address);
             AddressSockets addressSockets = null;

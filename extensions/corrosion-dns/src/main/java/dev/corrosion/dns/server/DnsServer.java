@@ -2,7 +2,7 @@ package dev.corrosion.dns.server;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.dns.zone.Zone;
-import dev.corrosion.internal.EventLoopThreads;
+import dev.corrosion.internal.NettyLoops;
 import dev.corrosion.internal.Threads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -10,8 +10,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetSocketAddress;
@@ -65,8 +63,7 @@ public final class DnsServer implements AutoCloseable {
             BooleanSupplier conclusive,
             DnsServerOptions options,
             ResponseCounts counts) {
-        EventLoopGroup eventLoop = new MultiThreadIoEventLoopGroup(
-                1, new EventLoopThreads("corrosion-dns", true), NioIoHandler.newFactory());
+        EventLoopGroup eventLoop = new NettyLoops("corrosion-dns", 1, true);
         Responder responder = new Responder(zones, available, conclusive, new SplittableRandom(), counts);
         Forwarder forwarder = new Forwarder(eventLoop, options.forward(), options.forwardTimeout(), counts);
         ServerBootstrap tcp = new ServerBootstrap()

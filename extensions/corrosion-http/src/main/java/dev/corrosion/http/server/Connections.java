@@ -18,7 +18,7 @@ import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.netty.util.concurrent.GlobalEventExecutor;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +57,7 @@ final class Connections extends ChannelInitializer<SocketChannel> {
 
     private final HttpApi api;
     private final HttpServerOptions options;
-    private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final ChannelGroup open = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private final Set<ExchangeHandler> exchanges = ConcurrentHashMap.newKeySet();
     private final Set<SessionHandler> sessions = ConcurrentHashMap.newKeySet();
     private volatile boolean draining;

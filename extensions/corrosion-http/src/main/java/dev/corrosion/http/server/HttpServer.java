@@ -2,15 +2,13 @@ package dev.corrosion.http.server;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.http.HttpApi;
-import dev.corrosion.internal.EventLoopThreads;
+import dev.corrosion.internal.NettyLoops;
 import dev.corrosion.internal.Threads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -62,10 +60,8 @@ public final class HttpServer implements AutoCloseable {
                             + ": set corrosion.http.tokens, or corrosion.http.ssl.bundle with"
                             + " corrosion.http.ssl.client-auth=need, or corrosion.http.host=127.0.0.1 to accept local clients only");
         }
-        EventLoopGroup threads = new MultiThreadIoEventLoopGroup(
-                Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors()),
-                new EventLoopThreads("corrosion-http-io", false),
-                NioIoHandler.newFactory());
+        EventLoopGroup threads = new NettyLoops(
+                "corrosion-http-io", Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors()), false);
         Connections connections = new Connections(api, options);
         ChannelFuture bound = new ServerBootstrap()
                 .group(threads)

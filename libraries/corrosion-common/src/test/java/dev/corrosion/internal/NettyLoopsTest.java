@@ -1,4 +1,4 @@
-package dev.corrosion.transport.quic.socket;
+package dev.corrosion.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class SleepingEventLoopGroupTest {
+class NettyLoopsTest {
 
     private static final int TIMERS = 50;
 
@@ -22,7 +22,8 @@ class SleepingEventLoopGroupTest {
             turns.incrementAndGet();
             return DefaultSelectStrategyFactory.INSTANCE.newSelectStrategy().calculateStrategy(select, hasTasks);
         };
-        var group = new SleepingEventLoopGroup(
+        var group = new NettyLoops(
+                1,
                 new DefaultThreadFactory("sleeping", true),
                 NioIoHandler.newFactory(SelectorProvider.provider(), () -> counting));
         try {
