@@ -69,9 +69,12 @@ public record Feature(int number) {
     /** Adds what members without a link must learn of each other: their software, and when they were last heard. */
     public static final Feature NEIGHBOURS = new Feature(8);
 
+    /** Adds the request by which a node that stops has a peer fetch its versions, and learns whether that peer stays. */
+    public static final Feature HAND_OVER = new Feature(9);
+
     /** Features that this version supports. */
-    public static final Set<Feature> SUPPORTED =
-            Set.of(MEMBER_SOFTWARE, FORGETTING, KEPT_TABLES, WHOLE_ROWS, SYNC_PHASE, CLOCKS, QUORUM, NEIGHBOURS);
+    public static final Set<Feature> SUPPORTED = Set.of(
+            MEMBER_SOFTWARE, FORGETTING, KEPT_TABLES, WHOLE_ROWS, SYNC_PHASE, CLOCKS, QUORUM, NEIGHBOURS, HAND_OVER);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

@@ -90,7 +90,6 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
     private static final Logger log = LoggerFactory.getLogger(CorrosionNode.class);
 
     private static final int LEAVE_TIMEOUT_SECONDS = 2;
-    private static final int LAST_WRITE_SECONDS = 10;
 
     private final CorrosionOptions options;
     private final NodeContext context;
@@ -236,7 +235,8 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
                 new RowExpiry(context, clocks, antiEntropy, replication.writer(), readers),
                 new IdentityRenewal(context, replication.writer(), membership),
                 new DamageWatch(context, membership, antiEntropy.progress()),
-                new Healing(context, antiEntropy, tombstones, this::carriedOver));
+                new Healing(context, antiEntropy, tombstones, this::carriedOver),
+                new HandOver(context, membership, seeds, antiEntropy.client(), replication.writer()));
         this.operations = new NodeOperations(
                 parts,
                 new TableStatistics(context, tombstones::horizon, readers),
@@ -467,19 +467,13 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
             return;
         }
         dataSources.close();
-        try {
-            awaitLastWrite();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException e) {
-            log.warn("Failed to ask whether a member has the last write of this node: {}", e.toString());
-        }
         leaveCluster();
         release();
     }
 
     @Override
     public boolean leaveCluster() {
+        handOver().await();
         try {
             leave().get(LEAVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             return true;
@@ -491,31 +485,23 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         return false;
     }
 
-    /**
-     * Waits until a member has the last write. Nodes that wait to be synced are replaced by rollouts, often with their disks; others
-     * deliver their writes after the restart. Asks anew each second, since the members may be leaving, too.
-     */
-    private void awaitLastWrite() throws InterruptedException, ExecutionException {
-        if (options.waitForSync() == null) {
-            return;
-        }
-        WriteResult last = new WriteResult(actorId(), context.replica().own().version(), List.of(), List.of());
-        Acknowledgement wanted = Acknowledgement.byNodes(1).within(Duration.ofSeconds(1));
-        for (int i = 0; i < LAST_WRITE_SECONDS; i++) {
-            try {
-                if (membership.view().stream().noneMatch(Member::isPresent)
-                        || replication
-                                .acknowledgements()
-                                .collect(last, wanted)
-                                .get(LEAVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                                .sufficient()) {
-                    return;
-                }
-            } catch (TimeoutException e) {
-                break; // the event loop is stalled
-            }
-        }
-        log.warn("No member has confirmed the last write of this node: keep its data directory, and start it again");
+    @Override
+    public void limitHandOver(Duration limit) {
+        handOver().limit(limit);
+    }
+
+    @Override
+    public void markDisposable() {
+        handOver().markDisposable();
+    }
+
+    @Override
+    public boolean mayStopLast() {
+        return handOver().mayStopLast();
+    }
+
+    HandOver handOver() {
+        return parts.handOver();
     }
 
     /** Tells the other members that this node leaves; completes when the messages have been sent. */

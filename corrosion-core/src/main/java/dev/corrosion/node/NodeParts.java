@@ -31,4 +31,5 @@ record NodeParts(
         RowExpiry expiry,
         IdentityRenewal identity,
         DamageWatch damage,
-        Healing healing) {}
+        Healing healing,
+        HandOver handOver) {}

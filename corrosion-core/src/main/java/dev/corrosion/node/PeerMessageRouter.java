@@ -10,6 +10,7 @@ import dev.corrosion.protocol.membership.PushPull;
 import dev.corrosion.protocol.membership.SwimPacket;
 import dev.corrosion.protocol.message.ClockReading;
 import dev.corrosion.protocol.message.Message;
+import dev.corrosion.protocol.sync.HandOverRequest;
 import dev.corrosion.protocol.sync.SyncMessage;
 import dev.corrosion.protocol.sync.VerifyMessage;
 import dev.corrosion.transport.ExchangeResponder;
@@ -64,6 +65,8 @@ final class PeerMessageRouter implements TransportListener {
                 parts.membership().onExchange(from, view, responder);
             } else if (message instanceof AwaitVersion await) {
                 parts.replication().acknowledgements().answer(from, await, responder);
+            } else if (message instanceof HandOverRequest handOver) {
+                parts.handOver().answer(from, handOver, responder);
             } else if (message instanceof SwimPacket ping) {
                 parts.membership().onExchange(from, ping, responder);
             } else if (message instanceof KnownTables tables) {

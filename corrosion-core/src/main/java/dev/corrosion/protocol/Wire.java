@@ -15,6 +15,8 @@ import dev.corrosion.protocol.membership.PushPull;
 import dev.corrosion.protocol.membership.SwimPacket;
 import dev.corrosion.protocol.message.ClockReading;
 import dev.corrosion.protocol.message.Message;
+import dev.corrosion.protocol.sync.HandOverReply;
+import dev.corrosion.protocol.sync.HandOverRequest;
 import dev.corrosion.protocol.sync.SyncMessage;
 import java.util.List;
 
@@ -84,6 +86,13 @@ public final class Wire {
             out.type(MessageType.VERSION_HELD);
             out.actor(held.actor());
             out.varint(held.version());
+        } else if (message instanceof HandOverRequest request) {
+            out.type(MessageType.HAND_OVER_REQUEST);
+            out.bool(request.fetch());
+        } else if (message instanceof HandOverReply reply) {
+            out.type(MessageType.HAND_OVER_REPLY);
+            out.bool(reply.stopping());
+            out.bool(reply.fetching());
         } else if (message instanceof KnownTables tables) {
             out.type(MessageType.KNOWN_TABLES);
             tables.write(out);
@@ -137,6 +146,8 @@ public final class Wire {
                     case VERSION_HEAD -> new VersionHead(in.actor(), in.number());
                     case AWAIT_VERSION -> new AwaitVersion(in.actor(), in.number(), in.number());
                     case VERSION_HELD -> new VersionHeld(in.actor(), in.number());
+                    case HAND_OVER_REQUEST -> new HandOverRequest(in.bool());
+                    case HAND_OVER_REPLY -> new HandOverReply(in.bool(), in.bool());
                     case KNOWN_TABLES -> KnownTables.read(in);
                     case CLOCK_READING -> new ClockReading(in.number());
                     case HAVE -> new Have(BroadcastCodec.read(in));

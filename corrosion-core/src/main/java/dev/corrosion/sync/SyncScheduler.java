@@ -87,6 +87,12 @@ public final class SyncScheduler {
         return effects;
     }
 
+    /** Returns whether a task with a peer is running, or only waits for the end of another task. */
+    public boolean isBusyWith(ActorId id) {
+        SyncPeer peer = peers.get(id);
+        return peer != null && (peer.isBusy() || !peer.offers.isEmpty() || (peer.wanted && peer.failures == 0));
+    }
+
     /** Handles an event of a task, unless the peer has another task by now. */
     private void onTask(SyncEvent event, long now, List<SyncEffect> effects) {
         if (event instanceof SyncEvent.Compared compared) {

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that waits for the cluster at its start may lose its disk when it stops. */
+/** A node may lose its disk when it has stopped without a warning. */
 class LastWritesTest {
 
     @Test
@@ -29,6 +29,37 @@ class LastWritesTest {
                         Statement.of("INSERT INTO t SELECT key, randomblob(300000) FROM json_each('[1, 2, 3, 4]')"));
             }
             assertThat(staying.query(Statement.of("SELECT k FROM t"))).hasSize(4);
+        }
+    }
+
+    @Test
+    void nodeWithDefaultOptionsHandsOverWithoutHavingJoinedAndTheLastNodeWarns(@TempDir Path directory) {
+        try (LogLines log = new LogLines()) {
+            try (Corrosion staying =
+                    Corrosion.open(options(directory.resolve("a.db")).build())) {
+                try (Corrosion job = Corrosion.open(options(directory.resolve("b.db"))
+                        .bootstrap(List.of(
+                                "127.0.0.1:" + staying.status().address().getPort()))
+                        .build())) {
+                    job.write(Statement.of("INSERT INTO t VALUES (1, randomblob(300000))"));
+                    job.write(Statement.of("INSERT INTO t VALUES (2, 2)"));
+                }
+
+                assertThat(staying.query(Statement.of("SELECT k FROM t"))).hasSize(2);
+                assertThat(log.containing("Failed to hand over")).isZero();
+            }
+            assertThat(log.containing("Failed to hand over 2 transaction(s)")).isOne();
+        }
+    }
+
+    @Test
+    void nodeWithoutAClusterDoesNotWarn(@TempDir Path directory) {
+        try (LogLines log = new LogLines()) {
+            try (Corrosion alone =
+                    Corrosion.open(options(directory.resolve("a.db")).build())) {
+                alone.write(Statement.of("INSERT INTO t VALUES (1, 1)"));
+            }
+            assertThat(log.containing("Failed to hand over")).isZero();
         }
     }
 

@@ -77,7 +77,10 @@ public final class SimulatedNode {
     /** Bytes by which a peer's database must be larger for a snapshot, in production. */
     public static final long SNAPSHOT_BYTES = SnapshotPolicy.DEFAULT.moreBytes();
 
+    public static final String HANDED_OVER = "handed over";
+
     private final CorrosionNode node;
+    private String handOver = "";
 
     private SimulatedNode(CorrosionNode node) {
         this.node = node;
@@ -178,9 +181,19 @@ public final class SimulatedNode {
         return node.operations().metrics();
     }
 
-    /** Leaves the cluster. When the future completes, call {@link #stop}. */
+    /** Hands over and leaves the cluster. When the future completes, call {@link #stop}. */
     public CompletableFuture<Void> leave() {
-        return node.leave();
+        return node.handOver().start().thenCompose(unconfirmed -> {
+            handOver = unconfirmed
+                    .map(result -> result.failure() + " " + result.transactions())
+                    .orElse(HANDED_OVER);
+            return node.leave();
+        });
+    }
+
+    /** Returns {@link #HANDED_OVER}, or why the hand-over has failed and for how many transactions; empty before its end. */
+    public String handOver() {
+        return handOver;
     }
 
     public void stop() {

@@ -125,7 +125,7 @@ final class OperatedCluster {
     void stop(Machine machine, boolean kill) {
         if (!kill) {
             machine.leave();
-            world.runUntil(() -> machine.running() == null, Duration.ofSeconds(3));
+            world.runUntil(() -> machine.running() == null, Duration.ofSeconds(30));
         }
         machine.crash(1);
     }

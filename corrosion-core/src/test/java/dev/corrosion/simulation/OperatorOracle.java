@@ -3,6 +3,7 @@ package dev.corrosion.simulation;
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.WriteResult;
+import dev.corrosion.node.SimulatedNode;
 import dev.corrosion.simulation.FleetFindings.Check;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -268,7 +269,36 @@ final class OperatorOracle implements Invariant {
     public void stopping(NodeRun process) {
         if (process == node(process.machine())) {
             observe(process);
+            if (process.node().handOver().equals(SimulatedNode.HANDED_OVER)) {
+                checkHandOver(process);
+            }
         }
+    }
+
+    /** A node that stops without a warning may lose its disk, so other volumes must owe all that its own does. */
+    private void checkHandOver(NodeRun process) {
+        nodes().forEach(this::observe);
+        for (NodeRun agent : world.running()) {
+            if (!named && agent.machine().schema.isEmpty()) {
+                Map<ActorId, NodeStatus.Versions> versions =
+                        agent.node().status().versions();
+                owedBy(process.machine()).stream()
+                        .filter(write -> write.isIn(versions))
+                        .forEach(owedBy(agent.machine())::add);
+            }
+        }
+        for (Write write : owedBy(process.machine())) {
+            if (owing(write::equals).size() == 1
+                    && nodes().stream().noneMatch(other -> other != process && reflects(other, write))) {
+                findings.add(Check.NOTHING_LOST, process.machine() + " has stopped without handing over " + write);
+            }
+        }
+    }
+
+    /** A ledger does not list the versions of forgotten actors, whose writes have been overwritten or deleted. */
+    private boolean reflects(NodeRun process, Write write) {
+        Long value = rows(process).get(write.key());
+        return isSaved(write) || (value == null ? removed.contains(write.key()) : value >= write.value());
     }
 
     @Override

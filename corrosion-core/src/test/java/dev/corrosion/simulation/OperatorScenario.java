@@ -252,6 +252,9 @@ final class OperatorScenario {
     }
 
     private Machine replace(Machine machine, boolean kill) {
+        if (!kill && cluster.isReady(machine)) {
+            cluster.workload.burst(cluster.node(machine)); // these writes have no time to spread
+        }
         cluster.stop(machine, kill);
         Machine next = cluster.replace(machine, random.nextBoolean());
         tell((kill ? "kill " : "stop ") + machine + " for an empty " + next);

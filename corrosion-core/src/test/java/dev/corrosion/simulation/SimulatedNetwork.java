@@ -143,7 +143,11 @@ final class SimulatedNetwork {
 
         @Override
         public CompletableFuture<Contact> probe(InetSocketAddress to) {
-            return CompletableFuture.completedFuture(to.equals(address()) ? Contact.SELF : Contact.ANSWERED);
+            boolean answers = ports.containsKey(to)
+                    && !links.apply(address, to).cut()
+                    && !links.apply(to, address).cut();
+            return CompletableFuture.completedFuture(
+                    to.equals(address) ? Contact.SELF : answers ? Contact.ANSWERED : Contact.SILENT);
         }
 
         @Override

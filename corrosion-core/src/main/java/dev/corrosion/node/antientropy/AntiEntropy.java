@@ -163,6 +163,10 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
         client.linked(peer);
     }
 
+    public SyncClient client() {
+        return client;
+    }
+
     public SyncServer server() {
         return server;
     }

@@ -43,6 +43,7 @@ final class LedgerComparison {
      * Result of a comparison.
      *
      * @param holds versions that the peer has, of the actors that differ
+     * @param ledger versions that the peer has, of any actor
      * @param databaseBytes size of its database; 0 if nothing differs
      * @param epoch its epoch of tombstone collection, if this node is new
      * @param consistent whether it has everything that its versions depend on
@@ -51,6 +52,7 @@ final class LedgerComparison {
      */
     record Found(
             Map<ActorId, ActorVersions> holds,
+            Function<ActorId, ActorVersions> ledger,
             long databaseBytes,
             @Nullable Epoch epoch,
             boolean consistent,
@@ -97,20 +99,36 @@ final class LedgerComparison {
     CompletableFuture<Found> run(boolean lacking) {
         Ledger.State here = ledger.state();
         if (lacking && LedgerDigest.bits(here.holds().size()) == 0) {
-            return ask.apply(requestOfAll()).thenCompose(this::answered);
+            return ask(requestOfAll(here), here);
         }
-        return ask.apply(new SyncDigest(here.digest().whole(), horizon.get().fingerprint()))
-                .thenCompose(this::answered);
+        return ask(new SyncDigest(here.digest().whole(), horizon.get().fingerprint()), here);
     }
 
-    private CompletableFuture<Found> answered(Message answer) {
+    /** @param here the ledger that the question describes */
+    private CompletableFuture<Found> ask(SyncMessage question, Ledger.State here) {
+        return ask.apply(question)
+                .thenCompose(answer -> answered(answer, actor -> versions(actor, question, answer, here)));
+    }
+
+    /** The peer lists the actors of the compared buckets, and has the same versions of the others. */
+    private static ActorVersions versions(ActorId actor, SyncMessage question, Message answer, Ledger.State here) {
+        Map<ActorId, ActorVersions> holds = question instanceof SyncRequest request
+                        && answer instanceof SyncHolds found
+                        && request.buckets().contains(LedgerDigest.bucket(actor, request.bits()))
+                ? found.holds()
+                : here.holds();
+        return holds.getOrDefault(actor, ActorVersions.NONE);
+    }
+
+    private CompletableFuture<Found> answered(Message answer, Function<ActorId, ActorVersions> theirs) {
         if (answer instanceof SyncEqual equal) {
             return CompletableFuture.completedFuture(
-                    new Found(Map.of(), 0, null, equal.consistent(), equal.phase(), equal.quorum()));
+                    new Found(Map.of(), theirs, 0, null, equal.consistent(), equal.phase(), equal.quorum()));
         }
         if (answer instanceof SyncHolds found) {
             return CompletableFuture.completedFuture(new Found(
                     found.holds(),
+                    theirs,
                     found.databaseBytes(),
                     found.epoch(),
                     found.consistent(),
@@ -126,20 +144,19 @@ final class LedgerComparison {
                 return CompletableFuture.failedFuture(
                         new ProtocolException("received buckets in reply to a request for all actors"));
             }
-            return ask.apply(attempts > MAX_ATTEMPTS ? requestOfAll() : request(buckets))
-                    .thenCompose(this::answered);
+            Ledger.State here = ledger.state();
+            return ask(attempts > MAX_ATTEMPTS ? requestOfAll(here) : request(buckets, here), here);
         }
         return CompletableFuture.failedFuture(
                 new ProtocolException("not a reply: " + answer.getClass().getSimpleName()));
     }
 
-    private SyncRequest requestOfAll() {
+    private SyncRequest requestOfAll(Ledger.State here) {
         HorizonFingerprint mine = horizon.get();
-        return new SyncRequest(0, Set.of(0), 0, ledger.state().holds(), mine.fingerprint(), mine.horizon());
+        return new SyncRequest(0, Set.of(0), 0, here.holds(), mine.fingerprint(), mine.horizon());
     }
 
-    private SyncRequest request(SyncBuckets theirs) {
-        Ledger.State here = ledger.state();
+    private SyncRequest request(SyncBuckets theirs, Ledger.State here) {
         int bits = theirs.bits();
         long[] mine = here.digest().buckets(bits);
         Set<Integer> differing = new HashSet<>();

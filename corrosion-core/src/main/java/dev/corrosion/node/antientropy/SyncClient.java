@@ -16,7 +16,6 @@ import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.Neighbourhood;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
-import dev.corrosion.node.runtime.SingleReplyExchange;
 import dev.corrosion.node.runtime.Timers;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.node.snapshot.DatabaseSize;
@@ -81,6 +80,7 @@ public final class SyncClient {
     private final EventLoop loop;
     private final Transport transport;
     private final Ledger ledger;
+    private final PeerLedgers ledgers;
     private final ApplyQueue queue;
     private final HoldBackStatus holdBack;
     private final RowConfirmation rows;
@@ -134,6 +134,7 @@ public final class SyncClient {
         this.loop = context.loop();
         this.transport = context.transport();
         this.ledger = context.ledger();
+        this.ledgers = new PeerLedgers(context, tombstones::known, this::lacking);
         this.queue = queue;
         this.holdBack = holdBack;
         this.rows = rows;
@@ -181,6 +182,22 @@ public final class SyncClient {
                 handle(new SyncEvent.LackNoticed(peer));
             }
         });
+    }
+
+    /** Fetches from a peer, even if the last attempt has failed a moment ago. Any thread. */
+    public void fetchNow(ActorId peer) {
+        linked(peer);
+        lacking(peer);
+    }
+
+    /** Returns whether this node is getting versions of a peer, or a snapshot. On the event loop. */
+    public boolean isFetchingFrom(ActorId peer) {
+        return scheduler.isBusyWith(peer) || isCopying();
+    }
+
+    /** Returns whether this node is fetching or installing a snapshot. On the event loop. */
+    public boolean isCopying() {
+        return snapshots.isRunning();
     }
 
     /** Records that a peer sent a version of an actor ahead of earlier ones. Any thread. */
@@ -273,19 +290,16 @@ public final class SyncClient {
         long begun = counters.timings.now();
         counters.syncRounds.increment();
         running.put(compare.task(), loop.now());
-        compareWith(compare.address(), compare.lacking())
+        ledgers.compare(compare.peer(), compare.address(), compare.lacking())
                 .whenComplete((found, failure) -> compared(compare, begun, found, failure));
     }
 
     CompletableFuture<Map<ActorId, RangeSet>> lackingOf(MemberRecord member) {
-        return compareWith(member.address(), false).thenApply(found -> lacking(member.id(), found));
+        return ledgers.compare(member.id(), member.address(), false).thenApply(found -> lacking(member.id(), found));
     }
 
-    private CompletableFuture<LedgerComparison.Found> compareWith(InetSocketAddress peer, boolean lacking) {
-        return new LedgerComparison(
-                        ledger, tombstones::known, question -> SingleReplyExchange.ask(transport, peer, question)
-                                .thenApply(SingleReplyExchange.Answer::message))
-                .run(lacking);
+    public PeerLedgers ledgers() {
+        return ledgers;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
@@ -529,7 +543,7 @@ public final class SyncClient {
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
         public void onEnd() {
-            compareWith(fetch.address(), true)
+            ledgers.compare(fetch.peer(), fetch.address(), true)
                     .thenCompose(found -> whileRunning(() -> settle(found)))
                     .whenComplete((offered, failure) -> loop.execute(() -> ended(offered, failure)));
         }

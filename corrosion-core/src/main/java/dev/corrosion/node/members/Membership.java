@@ -540,6 +540,11 @@ public final class Membership implements MemberView {
         seeds.resolve(found -> loop.execute(() -> handle(new SwimEvent.SeedsResolved(found))));
     }
 
+    /** Asks the node at an address for its members, unless a member is present there. On the event loop. */
+    public void contact(InetSocketAddress address) {
+        handle(new SwimEvent.SeedsResolved(List.of(address)));
+    }
+
     private void changed(SwimEffect.MemberChanged changed) {
         MemberRecord before = changed.before();
         MemberRecord after = changed.after();

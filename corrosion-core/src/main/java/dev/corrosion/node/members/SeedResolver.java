@@ -49,6 +49,7 @@ public final class SeedResolver implements AutoCloseable {
     private final AtomicBoolean running = new AtomicBoolean();
     private final ExecutorService executor;
     private volatile Found found;
+    private volatile boolean lookedUp;
 
     /**
      * Parses the configured addresses.
@@ -118,6 +119,24 @@ public final class SeedResolver implements AutoCloseable {
     /** Returns the result of the last lookup; empty before the first one. */
     Found found() {
         return found;
+    }
+
+    /** Returns the addresses of the last lookup. */
+    public List<InetSocketAddress> addresses() {
+        return found.addresses();
+    }
+
+    public boolean isFirstLookupPending() {
+        return !lookedUp && running.get();
+    }
+
+    public boolean hasUnresolvedNames() {
+        return isFirstLookupPending() || !found.unknown().isEmpty();
+    }
+
+    /** See {@link SeedRegistry#mayStopLast}; empty without a registry. */
+    public Optional<Boolean> mayStopLast() {
+        return Optional.ofNullable(registry).map(SeedRegistry::mayStopLast);
     }
 
     /** Returns whether all names are resolved, and each address is this node's or that of a present member. */
@@ -218,6 +237,7 @@ public final class SeedResolver implements AutoCloseable {
                 .filter(name -> !unknown.contains(name))
                 .forEach(name -> log.info("Resolved: bootstrap name {}", name));
         found = new Found(addresses.stream().limit(MAX_ADDRESSES).toList(), List.copyOf(unknown));
+        lookedUp = true;
         return found.addresses();
     }
 }

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,7 @@ public final class LocalWriter {
     private final Listener listener;
     private final GeneratedIds ids = new GeneratedIds();
     private final Runnable beforeWrite;
+    private final AtomicInteger unfinished = new AtomicInteger();
     private volatile @Nullable String refusal;
 
     /** All reasons to refuse writes. Guarded by itself. */
@@ -140,6 +142,11 @@ public final class LocalWriter {
         return counted(written.thenApply(Committed::result));
     }
 
+    /** Returns whether a transaction has been submitted and has not ended. Any thread. */
+    public boolean isWriting() {
+        return unfinished.get() > 0;
+    }
+
     boolean isPriorityWaiting() {
         return !lastWithPriority.isDone();
     }
@@ -168,7 +175,10 @@ public final class LocalWriter {
                         : refused());
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // a stage of its own also runs if the caller cancels the returned one
     private CompletableFuture<WriteResult> counted(CompletableFuture<WriteResult> written) {
+        unfinished.incrementAndGet();
+        written.whenComplete((result, failure) -> unfinished.decrementAndGet());
         return written.whenComplete((result, failure) -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             if (cause != null && !(cause instanceof RolledBackException)) {

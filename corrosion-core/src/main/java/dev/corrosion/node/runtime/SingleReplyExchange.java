@@ -1,5 +1,6 @@
 package dev.corrosion.node.runtime;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.protocol.ProtocolException;
 import dev.corrosion.protocol.Wire;
@@ -18,7 +19,16 @@ import org.jspecify.annotations.Nullable;
 public final class SingleReplyExchange implements ExchangeHandler {
 
     /** Reply and its sender. */
-    public record Answer(Peer from, Message message) {}
+    public record Answer(Peer from, Message message) {
+
+        /** Returns the reply, or fails if another node has sent it, which has the address of that member now. */
+        public Message messageOf(ActorId member) {
+            if (!from.actorId().equals(member)) {
+                throw new ProtocolException(from.actorId() + " has answered instead of " + member);
+            }
+            return message;
+        }
+    }
 
     private final CompletableFuture<Answer> answered = new CompletableFuture<>();
     private final LongConsumer received;

@@ -14,6 +14,7 @@ import dev.corrosion.spring.SchemaReloader;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseBackups;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.databases.OnNamedDatabaseCondition;
+import dev.corrosion.spring.autoconfigure.lifecycle.HandOverTime;
 import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
 import dev.corrosion.spring.autoconfigure.settings.PropertyNames;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
@@ -202,7 +203,8 @@ public final class CorrosionAutoConfiguration {
         boolean dryRun = properties.schema().dryRun();
         NodeOpener node = new NodeOpener(
                 dryRun && own != null ? layout.named(options, own).build() : global, dryRun, opener);
-        return renewer.watch(new RestartableCorrosion(node::open, context::isClosed));
+        return renewer.watch(
+                new RestartableCorrosion(node::open, context::isClosed, HandOverTime.of(context.getEnvironment())));
     }
 
     @Bean(destroyMethod = "close")

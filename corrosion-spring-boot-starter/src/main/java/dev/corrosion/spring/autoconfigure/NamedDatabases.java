@@ -46,7 +46,7 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
 
     /** Opens a node for each named database, or none. */
     static NamedDatabases open(
-            Corrosion global,
+            RestartableCorrosion global,
             CorrosionOptions application,
             CorrosionProperties properties,
             CorrosionOpener opener,
@@ -89,10 +89,7 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
                     databases.nodes.put(name, node);
                     return start(name, node, name.equals(named.own()), opener);
                 };
-                databases.add(
-                        name,
-                        context.getBean(IdentityRenewer.class)
-                                .watch(new RestartableCorrosion(open, context::isClosed)));
+                databases.add(name, context.getBean(IdentityRenewer.class).watch(global.openAnother(open)));
             }
             return databases;
         } catch (RuntimeException e) {

@@ -1,6 +1,7 @@
 package dev.corrosion.test;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.test.network.InMemoryNetwork;
 import java.nio.file.Files;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -31,6 +33,7 @@ final class Crash {
             Path database = node.database();
             read(database, readers);
             read(database.resolveSibling(database.getFileName() + "-subscriptions"), readers);
+            NodeInternals.of(node.corrosion()).limitHandOver(Duration.ZERO);
             node.corrosion().close();
         } catch (SQLException e) {
             throw new CorrosionException(

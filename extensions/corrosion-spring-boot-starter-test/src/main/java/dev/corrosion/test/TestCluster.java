@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.node.NodeProvider;
 import dev.corrosion.test.network.Faults;
 import dev.corrosion.test.network.InMemoryNetwork;
@@ -188,6 +189,7 @@ public final class TestCluster implements AutoCloseable {
         }
         NodeProvider provider = new NodeProvider((opened, self) -> network.open(self, node.address(), node::closed));
         Corrosion corrosion = provider.open(options);
+        NodeInternals.of(corrosion).markDisposable();
         node.opened(corrosion);
         return corrosion;
     }
@@ -436,6 +438,7 @@ public final class TestCluster implements AutoCloseable {
         for (TestNode node : nodes) {
             try {
                 if (node.isRunning()) {
+                    NodeInternals.of(node.corrosion()).limitHandOver(Duration.ZERO); // all files are deleted
                     node.corrosion().close();
                 }
             } catch (RuntimeException e) { // continue with the other nodes

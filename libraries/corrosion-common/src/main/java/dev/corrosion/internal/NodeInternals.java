@@ -3,6 +3,7 @@ package dev.corrosion.internal;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -40,12 +41,23 @@ public interface NodeInternals {
     }
 
     /**
-     * Tells the other members that this node has left, and returns whether it did. That needs no write, so it also works on a full
+     * Hands over, tells the other members that this node has left, and returns whether it did. That needs no write, so it also works on a full
      * disk. The node still answers queries, but cannot join again. The node of an application leaves only while the context that
      * owns it is being closed.
      */
     default boolean leaveCluster() {
         return false;
+    }
+
+    /** Sets the longest wait of a stop until another member has all transactions. With zero, the node neither waits nor warns. */
+    default void limitHandOver(Duration limit) {}
+
+    /** Declares that the cluster belongs to a test. */
+    default void markDisposable() {}
+
+    /** Returns whether it needs no warning that no other node keeps the data: in tests, in development mode, and without a cluster. */
+    default boolean mayStopLast() {
+        return true;
     }
 
     /**

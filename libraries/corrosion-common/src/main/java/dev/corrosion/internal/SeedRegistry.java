@@ -44,6 +44,11 @@ public interface SeedRegistry extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** See {@link NodeInternals#mayStopLast}. Does not block. */
+    default boolean mayStopLast() {
+        return true;
+    }
+
     /** Returns warnings for the status of the node. Does not block. */
     default List<String> warnings() {
         return List.of();

@@ -9,6 +9,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.AddressText;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.SeedRegistry;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -403,6 +404,11 @@ final class Holders implements SeedRegistry {
     @Override
     public Optional<String> preparing() {
         return preparing;
+    }
+
+    @Override
+    public boolean mayStopLast() {
+        return NodeInternals.of(global).mayStopLast();
     }
 
     @Override

@@ -45,6 +45,7 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.StandardEnvironment;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -65,6 +66,7 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
 
     private final Supplier<Corrosion> opener;
     private final BooleanSupplier endsForGood;
+    private final HandOverTime handOverTime;
     private final Sinks.Many<Optional<Corrosion>> nodes = Sinks.many().replay().latest();
     private final RestartableOperations operations =
             new RestartableOperations(() -> current().operations());
@@ -85,10 +87,21 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
      * @param opener opens a node; called again after the previous one has been closed
      * @param endsForGood returns whether a stop is followed by {@link #close}
      */
-    public RestartableCorrosion(Supplier<Corrosion> opener, BooleanSupplier endsForGood) {
+    public RestartableCorrosion(Supplier<Corrosion> opener, BooleanSupplier endsForGood, HandOverTime handOverTime) {
+        this.handOverTime = handOverTime;
         this.opener = opener;
         this.endsForGood = endsForGood;
         start();
+    }
+
+    /** Opens the first node, which has Spring's default time to stop. */
+    public RestartableCorrosion(Supplier<Corrosion> opener, BooleanSupplier endsForGood) {
+        this(opener, endsForGood, HandOverTime.of(new StandardEnvironment()));
+    }
+
+    /** Opens the node of another database of the same context. */
+    public RestartableCorrosion openAnother(Supplier<Corrosion> other) {
+        return new RestartableCorrosion(other, endsForGood, handOverTime);
     }
 
     @Override
@@ -112,6 +125,7 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
             if (!revoked.isEmpty()) {
                 opened.revoke(revoked);
             }
+            handOverTime.reset();
             node = opened;
             passOnRenewal();
             operations.opened(opened.operations());
@@ -165,7 +179,16 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
 
     @Override
     public boolean leaveCluster() {
-        return endsForGood.getAsBoolean() && NodeInternals.of(node).leaveCluster();
+        if (!endsForGood.getAsBoolean()) {
+            return false;
+        }
+        NodeInternals.of(node).limitHandOver(handOverTime.left());
+        return NodeInternals.of(node).leaveCluster();
+    }
+
+    @Override
+    public boolean mayStopLast() {
+        return NodeInternals.of(node).mayStopLast();
     }
 
     @Override
@@ -178,6 +201,7 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
         if (open != null) {
             node = null;
             nodes.tryEmitNext(Optional.empty()).orThrow();
+            NodeInternals.of(open).limitHandOver(handOverTime.left());
             open.close();
         }
     }

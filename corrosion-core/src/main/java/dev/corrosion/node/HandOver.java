@@ -1,0 +1,340 @@
+package dev.corrosion.node;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.Member;
+import dev.corrosion.feature.Feature;
+import dev.corrosion.ledger.ActorVersions;
+import dev.corrosion.node.antientropy.PeerVersions;
+import dev.corrosion.node.antientropy.SyncClient;
+import dev.corrosion.node.members.Membership;
+import dev.corrosion.node.members.SeedResolver;
+import dev.corrosion.node.replication.LocalWriter;
+import dev.corrosion.node.runtime.EventLoop;
+import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.node.runtime.SingleReplyExchange;
+import dev.corrosion.protocol.Wire;
+import dev.corrosion.protocol.broadcast.AwaitVersion;
+import dev.corrosion.protocol.broadcast.VersionHeld;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.message.Message;
+import dev.corrosion.protocol.sync.HandOverReply;
+import dev.corrosion.protocol.sync.HandOverRequest;
+import dev.corrosion.sync.HandOverSchedule;
+import dev.corrosion.sync.HandOverSchedule.Failure;
+import dev.corrosion.transport.Contact;
+import dev.corrosion.transport.ExchangeResponder;
+import dev.corrosion.transport.Peer;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes sure, before a node stops, that a member which keeps running has all its versions on disk. That includes the versions of other
+ * actors, since this node may have taken them over from a node that has stopped. Anti-entropy does the transfer. Runs the
+ * {@link HandOverSchedule} on the event loop.
+ */
+final class HandOver {
+
+    private static final Logger log = LoggerFactory.getLogger(HandOver.class);
+
+    /** Spring's default for a phase of the shutdown. */
+    private static final Duration DEFAULT_LIMIT = Duration.ofSeconds(30);
+
+    /** Time after which the log says what the stop waits for. */
+    private static final Duration QUIET = Duration.ofSeconds(2);
+
+    private static final int MAX_PROBED = 64;
+
+    /** An earlier version fetches by itself, and does not say when. */
+    private static final HandOverReply OF_EARLIER_VERSION = new HandOverReply(false, true);
+
+    /**
+     * Result of a hand-over that no member has confirmed.
+     *
+     * @param transactions number of versions that may exist only on this node
+     */
+    record Unconfirmed(Failure failure, long transactions) {}
+
+    private final NodeContext context;
+    private final EventLoop loop;
+    private final Membership membership;
+    private final SeedResolver seeds;
+    private final SyncClient sync;
+    private final LocalWriter writer;
+    private volatile Duration limit = DEFAULT_LIMIT;
+    private volatile boolean disposable;
+    private volatile boolean stopping;
+
+    /** Whether a member has been alive in this run. On the event loop. */
+    private boolean joined;
+
+    /** The local version at the end of the last {@link #await}. Guarded by this. */
+    private long awaitedVersion = -1;
+
+    HandOver(NodeContext context, Membership membership, SeedResolver seeds, SyncClient sync, LocalWriter writer) {
+        this.context = context;
+        this.loop = context.loop();
+        this.membership = membership;
+        this.seeds = seeds;
+        this.sync = sync;
+        this.writer = writer;
+        membership.addListener((before, after) -> joined |= after.state() == Member.State.ALIVE);
+    }
+
+    /** See {@link dev.corrosion.internal.NodeInternals#limitHandOver}. */
+    void limit(Duration time) {
+        limit = time;
+    }
+
+    void markDisposable() {
+        disposable = true;
+    }
+
+    /** See {@link dev.corrosion.internal.NodeInternals#mayStopLast}. */
+    boolean mayStopLast() {
+        return disposable
+                || seeds.mayStopLast().orElseGet(() -> membership.members().isEmpty());
+    }
+
+    /** Answers a member that is stopping. Any thread. */
+    void answer(Peer from, HandOverRequest request, ExchangeResponder responder) {
+        loop.execute(() -> {
+            HandOverReply reply = new HandOverReply(stopping, sync.isFetchingFrom(from.actorId()));
+            if (request.fetch() && !reply.stopping() && !reply.fetching()) {
+                sync.fetchNow(from.actorId());
+            }
+            responder.send(Wire.encode(reply, from.software())).whenComplete((sent, failure) -> responder.end());
+        });
+    }
+
+    /** Hands over, and warns if that fails. Blocks. A second call only acts if the node has written since. */
+    synchronized void await() {
+        if (limit.isZero() || awaitedVersion == ownVersion()) {
+            return;
+        }
+        Run run = new Run();
+        CompletableFuture<Optional<Unconfirmed>> result = run.start();
+        boolean interrupted = Thread.interrupted(); // an application may stop because it was interrupted
+        long seen;
+        do {
+            seen = run.tickedAt;
+            context.host().await(result, QUIET.multipliedBy(2));
+        } while (!result.isDone() && run.tickedAt != seen); // otherwise the event loop has stalled
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        run.giveUp(Failure.UNREACHABLE, newWrites());
+        awaitedVersion = ownVersion();
+        result.join().filter(this::isWorthWarning).ifPresent(this::warn);
+    }
+
+    /** Hands over without blocking. The result is empty if no version is lost with this node's disk. */
+    CompletableFuture<Optional<Unconfirmed>> start() {
+        return new Run().start();
+    }
+
+    private boolean isWorthWarning(Unconfirmed result) {
+        return result.failure() != Failure.LAST_NODE || !mayStopLast();
+    }
+
+    private void warn(Unconfirmed result) {
+        log.warn(
+                "Failed to hand over {} transaction(s) at the stop, because {}. They may be lost if {} is deleted: keep it, and start the node again with it",
+                result.transactions(),
+                result.failure().reason(),
+                context.database().file().toAbsolutePath().getParent());
+    }
+
+    private long ownVersion() {
+        return context.replica().own().version();
+    }
+
+    private long newWrites() {
+        return Math.max(0, ownVersion() - sync.ledgers().replicatedVersion());
+    }
+
+    /** One hand-over. On the event loop, except for {@link #start} and {@link #giveUp}. */
+    private final class Run {
+
+        private final HandOverSchedule schedule = new HandOverSchedule();
+        private final CompletableFuture<Optional<Unconfirmed>> result = new CompletableFuture<>();
+        private final long begun = loop.now();
+        private final int shuffle = context.host().newRandom().nextInt();
+
+        /** The ledger at the beginning. This node confirms no later version to a node that stops, so it need not pass any on. */
+        private Map<ActorId, ActorVersions> held = Map.of();
+
+        /** Addresses that lead to this node. */
+        private final Set<InetSocketAddress> own =
+                new HashSet<>(Set.of(context.transport().address()));
+
+        private volatile long tickedAt;
+
+        CompletableFuture<Optional<Unconfirmed>> start() {
+            loop.execute(() -> {
+                stopping = true;
+                held = context.ledger().snapshot();
+                if (!writer.isWriting() && context.committedVersions().isEmpty()) {
+                    result.complete(Optional.empty());
+                }
+                tick();
+            });
+            loop.schedule(QUIET, () -> {
+                if (!result.isDone()) {
+                    log.info(
+                            "Waiting until another member has the transactions of this node, for at most {} s",
+                            limit.toSeconds());
+                }
+            });
+            return result;
+        }
+
+        private void tick() {
+            if (result.isDone()) {
+                return;
+            }
+            tickedAt = loop.now();
+            if (writer.isWriting() || sync.isCopying()) {
+                schedule.busy();
+            }
+            if (seeds.isFirstLookupPending()) {
+                schedule.found();
+            }
+            List<ActorId> present = present();
+            List<InetSocketAddress> absent = absent();
+            schedule.tick(present).forEach(id -> membership.find(id).ifPresent(this::ask));
+            if (schedule.isSearchDue() && !membership.isRefused()) {
+                absent.forEach(this::search);
+            }
+            boolean mayFindOthers = !absent.isEmpty() || (!joined && seeds.hasUnresolvedNames());
+            Optional<Failure> failure = schedule.failure(present, mayFindOthers, newWrites() > 0);
+            if (context.replica().own().isGivenUp()) {
+                giveUp(Failure.COPIED, ownVersion() - context.replica().own().fork());
+            } else if (failure.isPresent() || Duration.ofNanos(tickedAt - begun).compareTo(limit) >= 0) {
+                giveUp(failure.orElse(Failure.TIMED_OUT), schedule.missing().orElseGet(HandOver.this::newWrites));
+            } else {
+                loop.schedule(HandOverSchedule.TICK, this::tick);
+            }
+        }
+
+        /** If other nodes had all versions, each version is in doubt: these nodes may have stopped and lost their disks. */
+        void giveUp(Failure failure, long onlyHere) {
+            if (!result.isDone()) {
+                long all = context.committedVersions().values().stream()
+                        .mapToLong(versions -> versions.applied().size())
+                        .sum();
+                result.complete(Optional.of(new Unconfirmed(failure, onlyHere > 0 ? onlyHere : all)));
+            }
+        }
+
+        /** Neighbours come first, since links to them are open. Each node has its own order, which spreads the load. */
+        private List<ActorId> present() {
+            Set<ActorId> neighbours = membership.neighbourhood().members();
+            return membership.members().stream()
+                    .filter(Run::isPresentInThisRun)
+                    .sorted(Comparator.comparing(MemberRecord::state)
+                            .thenComparing(member -> !neighbours.contains(member.id()))
+                            .thenComparingInt(member -> member.id().hashCode() ^ shuffle))
+                    .map(MemberRecord::id)
+                    .toList();
+        }
+
+        /** The members of the last run are suspects with incarnation 0 until this node hears of them. */
+        private static boolean isPresentInThisRun(MemberRecord member) {
+            return member.isPresent() && member.incarnation() > 0;
+        }
+
+        /** Returns the addresses at which further nodes may run. */
+        private List<InetSocketAddress> absent() {
+            if (disposable || (joined && mayStopLast())) {
+                return List.of();
+            }
+            Set<InetSocketAddress> addresses = new LinkedHashSet<>(seeds.addresses());
+            List<MemberRecord> members = membership.members();
+            members.stream()
+                    .filter(member -> member.state() != Member.State.LEFT)
+                    .forEach(member -> addresses.add(member.address()));
+            members.stream()
+                    .filter(member -> isPresentInThisRun(member) || (joined && member.state() == Member.State.LEFT))
+                    .forEach(member -> addresses.remove(member.address()));
+            addresses.removeAll(own);
+            return addresses.stream().limit(MAX_PROBED).toList();
+        }
+
+        @SuppressWarnings("FutureReturnValueIgnored") // a probe does not fail
+        private void search(InetSocketAddress address) {
+            context.transport()
+                    .probe(address)
+                    .thenAccept(contact -> loop.execute(() -> {
+                        if (contact == Contact.SELF) {
+                            own.add(address);
+                        } else if (contact == Contact.ANSWERED && !result.isDone()) {
+                            schedule.found();
+                            membership.contact(address);
+                        }
+                    }));
+        }
+
+        /** The order of the steps matters: a member that is not stopping after the comparison hands over what it had then. */
+        @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
+        private void ask(MemberRecord member) {
+            sync.ledgers()
+                    .versionsOf(member)
+                    .thenComposeAsync(
+                            theirs -> request(member, theirs)
+                                    .thenComposeAsync(reply -> confirm(member, theirs, reply), loop::execute),
+                            loop::execute)
+                    .whenComplete((confirmed, failure) -> loop.execute(() -> {
+                        if (failure == null
+                                && confirmed
+                                && !context.replica().own().isGivenUp()) {
+                            result.complete(Optional.empty());
+                        }
+                        schedule.ended(member.id());
+                    }));
+        }
+
+        private CompletableFuture<HandOverReply> request(MemberRecord member, PeerVersions theirs) {
+            return theirs.peer().understands(Feature.HAND_OVER)
+                    ? exchange(member, new HandOverRequest(!hasAll(theirs))).thenApply(HandOverReply.class::cast)
+                    : CompletableFuture.completedFuture(OF_EARLIER_VERSION);
+        }
+
+        /** Completes with whether the member stays, and has all versions on its disk. */
+        private CompletableFuture<Boolean> confirm(MemberRecord member, PeerVersions theirs, HandOverReply reply) {
+            schedule.answered(member.id(), missing(theirs), reply);
+            return reply.stopping() || !hasAll(theirs)
+                    ? CompletableFuture.completedFuture(false)
+                    // The answer follows a flush of all that the member has committed.
+                    : exchange(member, new AwaitVersion(context.self(), ownVersion(), 0))
+                            .thenApply(VersionHeld.class::isInstance);
+        }
+
+        private CompletableFuture<Message> exchange(MemberRecord member, Message request) {
+            return SingleReplyExchange.ask(context.transport(), member.address(), request)
+                    .thenApply(answer -> answer.messageOf(member.id()));
+        }
+
+        private boolean hasAll(PeerVersions theirs) {
+            return !writer.isWriting() && missing(theirs).orElse(1) == 0;
+        }
+
+        private OptionalLong missing(PeerVersions theirs) {
+            Map<ActorId, ActorVersions> owed =
+                    context.committedVersions(); // without the actors that were forgotten meanwhile
+            owed.replaceAll(
+                    (actor, now) -> actor.equals(context.self()) ? now : held.getOrDefault(actor, ActorVersions.NONE));
+            return theirs.missing(owed);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package dev.corrosion.node.antientropy;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.node.runtime.SingleReplyExchange;
+import dev.corrosion.node.tombstones.HorizonFingerprint;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.protocol.message.Message;
+import dev.corrosion.protocol.sync.SyncMessage;
+import dev.corrosion.transport.Peer;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Compares the ledger with those of peers, and remembers up to which version they have the writes of this node. Thread-safe. */
+public final class PeerLedgers {
+
+    private final NodeContext context;
+    private final Supplier<HorizonFingerprint> horizon;
+    private final Consumer<ActorId> align;
+    private final AtomicLong replicated = new AtomicLong();
+
+    /** @param align receives the members whose tombstone horizon differs */
+    PeerLedgers(NodeContext context, Supplier<HorizonFingerprint> horizon, Consumer<ActorId> align) {
+        this.context = context;
+        this.horizon = horizon;
+        this.align = align;
+    }
+
+    /** See {@link LedgerComparison#run}. Fails if another node answers at the address. */
+    CompletableFuture<LedgerComparison.Found> compare(ActorId member, InetSocketAddress address, boolean lacking) {
+        return compare(member, address, lacking, peer -> {});
+    }
+
+    private CompletableFuture<LedgerComparison.Found> compare(
+            ActorId member, InetSocketAddress address, boolean lacking, Consumer<Peer> answering) {
+        Function<SyncMessage, CompletableFuture<Message>> ask =
+                question -> SingleReplyExchange.ask(context.transport(), address, question)
+                        .thenApply(answer -> {
+                            answering.accept(answer.from());
+                            return answer.messageOf(member);
+                        });
+        return new LedgerComparison(context.ledger(), horizon, ask).run(lacking).thenApply(found -> {
+            replicated.accumulateAndGet(found.ledger().apply(context.self()).prefix(), Math::max);
+            return found;
+        });
+    }
+
+    /** Asks a member which versions it has. */
+    public CompletableFuture<PeerVersions> versionsOf(MemberRecord member) {
+        CompletableFuture<Peer> peer = new CompletableFuture<>();
+        return compare(member.id(), member.address(), true, peer::complete)
+                .thenCompose(found -> peer.thenApply(from -> new PeerVersions(from, found.ledger())))
+                .exceptionallyCompose(failure -> {
+                    if (!(failure.getCause() instanceof LedgerComparison.OtherHorizon)) {
+                        return CompletableFuture.failedFuture(failure);
+                    }
+                    align.accept(member.id());
+                    return peer.thenApply(from -> new PeerVersions(from, null));
+                });
+    }
+
+    /** Returns the local version up to which a peer has shown all versions in this run. */
+    public long replicatedVersion() {
+        return replicated.get();
+    }
+}
