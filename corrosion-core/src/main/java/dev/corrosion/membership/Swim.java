@@ -1,5 +1,6 @@
 package dev.corrosion.membership;
 
+import dev.corrosion.Member;
 import dev.corrosion.MembershipOptions;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.membership.PushPull;
@@ -23,6 +24,7 @@ import java.util.random.RandomGenerator;
  *   SUSPECT    -> ALIVE    refuted with a higher incarnation
  *   SUSPECT    -> DOWN     timeout, which is shorter the more members accuse it
  *   any        -> LEFT     has left the cluster
+ *   DOWN       -> LEFT     a node of another cluster has its address
  *   DOWN, LEFT -> ALIVE    only with a higher incarnation: a refutation or a new run
  * </pre>
  *
@@ -98,6 +100,11 @@ public final class Swim {
             }
         } else if (event instanceof SwimEvent.SeedsResolved resolved) {
             seeds.resolved(resolved.addresses());
+        } else if (event instanceof SwimEvent.Replaced replaced) {
+            MemberRecord member = members.get(replaced.member());
+            if (member != null && member.state() == Member.State.DOWN) {
+                news.hear(member.with(Member.State.LEFT), now);
+            }
         } else if (event instanceof SwimEvent.Measured measured) {
             regions.measured(measured.address(), measured.nanos());
         } else if (event instanceof SwimEvent.Moved moved) {

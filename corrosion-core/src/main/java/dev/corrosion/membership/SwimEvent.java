@@ -38,6 +38,9 @@ public sealed interface SwimEvent {
     /** Replaces the set of banned members, whatever others say about them. */
     record Banned(Set<ActorId> ids) implements SwimEvent {}
 
+    /** A node of another cluster answers at the address of a member. If that member is down, it has ended and is not just cut off. */
+    record Replaced(ActorId member) implements SwimEvent {}
+
     /** This node is reachable at another address. */
     record Moved(InetSocketAddress address) implements SwimEvent {}
 

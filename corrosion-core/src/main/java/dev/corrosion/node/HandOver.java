@@ -241,17 +241,12 @@ final class HandOver {
         private List<ActorId> present() {
             Set<ActorId> neighbours = membership.neighbourhood().members();
             return membership.members().stream()
-                    .filter(Run::isPresentInThisRun)
+                    .filter(MemberRecord::isPresentInThisRun)
                     .sorted(Comparator.comparing(MemberRecord::state)
                             .thenComparing(member -> !neighbours.contains(member.id()))
                             .thenComparingInt(member -> member.id().hashCode() ^ shuffle))
                     .map(MemberRecord::id)
                     .toList();
-        }
-
-        /** The members of the last run are suspects with incarnation 0 until this node hears of them. */
-        private static boolean isPresentInThisRun(MemberRecord member) {
-            return member.isPresent() && member.incarnation() > 0;
         }
 
         /** Returns the addresses at which further nodes may run. */
@@ -265,7 +260,7 @@ final class HandOver {
                     .filter(member -> member.state() != Member.State.LEFT)
                     .forEach(member -> addresses.add(member.address()));
             members.stream()
-                    .filter(member -> isPresentInThisRun(member) || (joined && member.state() == Member.State.LEFT))
+                    .filter(member -> member.isPresentInThisRun() || (joined && member.state() == Member.State.LEFT))
                     .forEach(member -> addresses.remove(member.address()));
             addresses.removeAll(own);
             return addresses.stream().limit(MAX_PROBED).toList();

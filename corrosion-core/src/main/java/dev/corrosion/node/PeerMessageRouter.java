@@ -1,5 +1,6 @@
 package dev.corrosion.node;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.protocol.KnownTables;
@@ -85,6 +86,11 @@ final class PeerMessageRouter implements TransportListener {
             reject(from, e);
             responder.fail();
         }
+    }
+
+    @Override
+    public boolean accepts(InetSocketAddress address, ActorId node) {
+        return parts.membership().accepts(address, node);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.corrosion.transport;
 
+import dev.corrosion.ActorId;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
 
@@ -18,6 +19,14 @@ public interface TransportListener {
 
     /** Handles a request. The responder must be ended or failed. */
     void onExchange(Peer from, byte[] request, ExchangeResponder responder);
+
+    /**
+     * Returns whether the node that answers at an address may get the messages for that address. If not, they are dropped, and exchanges
+     * fail. Called for each message, and for a node there that has another cluster ID.
+     */
+    default boolean accepts(InetSocketAddress address, ActorId node) {
+        return true;
+    }
 
     /** Called when one or more frames to a peer were dropped. */
     void onShed(InetSocketAddress to);

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -123,6 +124,7 @@ final class SimulatedNetwork {
         private final Executor thread;
         private final Map<InetSocketAddress, Stream> streams = new HashMap<>();
         private @Nullable TransportListener listener;
+        private @Nullable TransportListener owner;
 
         Port(ActorId actor, InetSocketAddress address, Software software, Executor thread) {
             this.software = software;
@@ -158,7 +160,13 @@ final class SimulatedNetwork {
         @Override
         public void start(TransportListener listener) {
             this.listener = listener;
+            owner = listener;
             ports.put(address, this);
+        }
+
+        /** A message that is on its way when its sender stops is still judged by that sender. */
+        private boolean accepts(Port receiver) {
+            return Objects.requireNonNull(owner).accepts(receiver.address, receiver.actor);
         }
 
         private Peer peer() {
@@ -195,7 +203,7 @@ final class SimulatedNetwork {
 
         private void deliverDatagram(InetSocketAddress to, byte[] payload) {
             Port port = ports.get(to);
-            if (port != null) {
+            if (port != null && accepts(port)) {
                 arrive(
                         address,
                         to,
@@ -296,6 +304,10 @@ final class SimulatedNetwork {
                 time.in(CONNECT_TIMEOUT, this::broken);
                 return;
             }
+            if (!from.accepts(port)) {
+                taken();
+                return;
+            }
             boolean[] answered = {false};
             arrive(
                     from.address,
@@ -347,8 +359,8 @@ final class SimulatedNetwork {
             time.in(STREAM_TIMEOUT, this::check);
             carry(asker.address, to, () -> {
                 Port port = ports.get(to);
-                if (port == null) {
-                    breakOff("nobody listens at " + to);
+                if (port == null || !asker.accepts(port)) {
+                    breakOff("no member listens at " + to);
                     return;
                 }
                 Peer answering = port.peer();

@@ -81,6 +81,7 @@ public final class Membership implements MemberView {
     private final IdentityConflict conflict;
     private final NeighbourLinks links;
     private final SenderCheck senders;
+    private final Strangers strangers;
     private final MemberRuns runs;
     private final PeerQuota inbox;
     private final ConnectivityWarnings connectivity;
@@ -140,6 +141,9 @@ public final class Membership implements MemberView {
                         to, Wire.payload(new SwimPacket(self, new SwimPacket.Gossip(), List.of()))));
         this.lines = new RateLimitedLog(log, MAX_LINES, loop::now);
         this.senders = new SenderCheck(context, plausible, log);
+        this.strangers = new Strangers(
+                context.self(), loop, shown, seeds::isConfigured, id -> handle(new SwimEvent.Replaced(id)));
+        listeners.add(strangers);
         this.swim = new Swim(
                 new SwimConfig(context.options().membership(), Transport.MAX_DATAGRAM_BYTES),
                 self,
@@ -195,6 +199,11 @@ public final class Membership implements MemberView {
             left.complete(null);
         });
         return left;
+    }
+
+    /** See {@link dev.corrosion.transport.TransportListener#accepts}. */
+    public boolean accepts(InetSocketAddress address, ActorId node) {
+        return strangers.accepts(address, node);
     }
 
     public void onDatagram(Peer from, byte[] payload) {
@@ -523,21 +532,12 @@ public final class Membership implements MemberView {
         }
     }
 
-    private void count(Member.@Nullable State before, Member.State after) {
-        if (before == after) {
-            return;
-        }
-        switch (after) {
-            case ALIVE -> (before == Member.State.SUSPECT ? counters.refuted : counters.joined).increment();
-            case SUSPECT -> counters.suspected.increment();
-            case DOWN -> counters.down.increment();
-            case LEFT -> counters.left.increment();
-        }
-    }
-
     /** Looks up the seed nodes and joins through them. Any thread. */
     public void rejoin() {
-        seeds.resolve(found -> loop.execute(() -> handle(new SwimEvent.SeedsResolved(found))));
+        seeds.resolve(found -> loop.execute(() -> {
+            strangers.seedsResolved(found);
+            handle(new SwimEvent.SeedsResolved(found));
+        }));
     }
 
     /** Asks the node at an address for its members, unless a member is present there. On the event loop. */
@@ -548,7 +548,7 @@ public final class Membership implements MemberView {
     private void changed(SwimEffect.MemberChanged changed) {
         MemberRecord before = changed.before();
         MemberRecord after = changed.after();
-        count(before == null ? null : before.state(), after.state());
+        counters.memberChanged(before == null ? null : before.state(), after.state());
         if (before == null
                 || before.state() != after.state()
                 || before.startedAt() != after.startedAt()

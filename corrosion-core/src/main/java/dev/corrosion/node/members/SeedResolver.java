@@ -17,11 +17,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +39,9 @@ public final class SeedResolver implements AutoCloseable {
     /** Addresses tried per round. */
     private static final int MAX_ADDRESSES = 64;
 
+    /** Hosts that always resolve alike: IP addresses and {@code localhost}. */
+    private static final Pattern FIXED_HOST = Pattern.compile("[0-9.]+|.*:.*|(?i)localhost");
+
     /**
      * Result of the last lookup.
      *
@@ -48,6 +53,7 @@ public final class SeedResolver implements AutoCloseable {
     private final @Nullable SeedRegistry registry;
     private final AtomicBoolean running = new AtomicBoolean();
     private final ExecutorService executor;
+    private final Set<InetSocketAddress> configured = ConcurrentHashMap.newKeySet();
     private volatile Found found;
     private volatile boolean lookedUp;
 
@@ -124,6 +130,11 @@ public final class SeedResolver implements AutoCloseable {
     /** Returns the addresses of the last lookup. */
     public List<InetSocketAddress> addresses() {
         return found.addresses();
+    }
+
+    /** Returns whether a seed node is configured with this address, and not with a name that may move. */
+    boolean isConfigured(InetSocketAddress address) {
+        return configured.contains(address);
     }
 
     public boolean isFirstLookupPending() {
@@ -223,7 +234,12 @@ public final class SeedResolver implements AutoCloseable {
         for (HostAndPort seed : seeds) {
             try {
                 for (InetAddress address : InetAddress.getAllByName(seed.host())) {
-                    addresses.add(new InetSocketAddress(address, seed.port().orElse(CorrosionOptions.DEFAULT_PORT)));
+                    InetSocketAddress resolved =
+                            new InetSocketAddress(address, seed.port().orElse(CorrosionOptions.DEFAULT_PORT));
+                    addresses.add(resolved);
+                    if (FIXED_HOST.matcher(seed.host()).matches()) {
+                        configured.add(resolved);
+                    }
                 }
             } catch (UnknownHostException e) {
                 unknown.add(seed.host());

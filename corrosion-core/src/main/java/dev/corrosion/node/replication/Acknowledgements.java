@@ -241,9 +241,19 @@ public final class Acknowledgements {
 
         private void ask(Member member, Payload question) {
             transport.exchange(member.address(), question, new ExchangeHandler() {
+                /** False if another member has the address now, whose answer would count twice. */
+                private boolean isAsked;
+
+                @Override
+                public void onPeer(Peer peer) {
+                    isAsked = peer.actorId().equals(member.id());
+                }
+
                 @Override
                 public CompletionStage<?> onFrame(byte[] frame) {
-                    if (Wire.decode(frame) instanceof VersionHeld held && held.version() == result.version()) {
+                    if (isAsked
+                            && Wire.decode(frame) instanceof VersionHeld held
+                            && held.version() == result.version()) {
                         acknowledged(member);
                     }
                     return CompletableFuture.completedFuture(null);

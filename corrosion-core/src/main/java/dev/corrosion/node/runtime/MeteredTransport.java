@@ -200,6 +200,11 @@ public final class MeteredTransport implements Transport {
         }
 
         @Override
+        public boolean accepts(InetSocketAddress address, ActorId node) {
+            return listener.accepts(address, node);
+        }
+
+        @Override
         public void onShed(InetSocketAddress to) {
             listener.onShed(to);
         }

@@ -1,5 +1,6 @@
 package dev.corrosion.node.runtime;
 
+import dev.corrosion.Member;
 import dev.corrosion.NodeMetric;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Counters and timings of a node, by meter name. Thread-safe. */
 public final class NodeCounters {
@@ -129,5 +131,18 @@ public final class NodeCounters {
                         counter.tags(),
                         (double) counter.value().sum()))
                 .toList();
+    }
+
+    /** @param before null if the member is new */
+    public void memberChanged(Member.@Nullable State before, Member.State after) {
+        if (before == after) {
+            return;
+        }
+        switch (after) {
+            case ALIVE -> (before == Member.State.SUSPECT ? refuted : joined).increment();
+            case SUSPECT -> suspected.increment();
+            case DOWN -> down.increment();
+            case LEFT -> left.increment();
+        }
     }
 }

@@ -53,6 +53,11 @@ public record MemberRecord(
         return state == Member.State.ALIVE || state == Member.State.SUSPECT;
     }
 
+    /** Excludes the members that a node remembers from its last run: they are suspects with incarnation 0 until it hears of them. */
+    public boolean isPresentInThisRun() {
+        return isPresent() && incarnation > 0;
+    }
+
     /**
      * Returns whether this record replaces another one of the same member: it has a higher incarnation, or the same one
      * and a worse state (SWIM, section 4.2).

@@ -1,5 +1,6 @@
 package dev.corrosion.transport.quic;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.transport.ExchangeResponder;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.TransportListener;
@@ -35,6 +36,11 @@ final class GuardedListener implements TransportListener {
     @Override
     public void onExchange(Peer from, byte[] request, ExchangeResponder responder) {
         target.onExchange(from, request, responder);
+    }
+
+    @Override
+    public boolean accepts(InetSocketAddress address, ActorId node) {
+        return target.accepts(address, node);
     }
 
     @Override

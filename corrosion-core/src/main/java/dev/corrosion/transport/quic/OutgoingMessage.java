@@ -18,8 +18,10 @@ sealed interface OutgoingMessage {
     /** Sends the parts of the message that the peer understands. */
     default void sendOn(QuicLink link, LocalNode node) {
         byte[] understood = payload().encodedFor(link.peer().software());
-        if (understood == null) {
-            notUnderstood(node);
+        if (!node.listener().accepts(to(), link.peer().actorId())) {
+            withhold(node, "the node at this address is no member");
+        } else if (understood == null) {
+            withhold(node, "the version of the peer does not understand the request");
         } else {
             send(understood, link, node);
         }
@@ -27,8 +29,8 @@ sealed interface OutgoingMessage {
 
     void send(byte[] bytes, QuicLink link, LocalNode node);
 
-    /** Called if the peer does not support the feature that the message requires. */
-    default void notUnderstood(LocalNode node) {}
+    /** Called if the message is not for this peer, so that sending it again is pointless. */
+    default void withhold(LocalNode node, String reason) {}
 
     /** Called if the message will not be sent. */
     void drop(LocalNode node, String reason);
@@ -74,8 +76,8 @@ sealed interface OutgoingMessage {
         }
 
         @Override
-        public void notUnderstood(LocalNode node) {
-            drop(node, "the version of the peer does not understand the request");
+        public void withhold(LocalNode node, String reason) {
+            drop(node, reason);
         }
 
         @Override

@@ -309,6 +309,9 @@ final class QuicLink implements FrameSink {
         requireNotRevoked(hello.actorId());
         String cluster = node.options().cluster();
         if (!hello.cluster().equals(cluster)) {
+            if (dialled != null) {
+                node.listener().accepts(dialled, hello.actorId()); // reveals that a member has lost this address
+            }
             throw new RefusedException("the nodes belong to different clusters, '" + cluster + "' and '"
                     + hello.cluster() + "'. If that is wrong, set the same corrosion.cluster.id on all nodes");
         }
