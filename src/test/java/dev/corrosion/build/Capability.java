@@ -35,6 +35,12 @@ public enum Capability {
         return true;
     }),
 
+    /** The loopback interface has the address ::1, which many containers lack. */
+    IPV6(file -> {
+        new ServerSocket(0, 1, InetAddress.getAllByName("::1")[0]).close();
+        return true;
+    }),
+
     /** A POSIX shell runs commands, among them {@code kill}. */
     POSIX_SHELL(file -> Files.isExecutable(Path.of("/bin/sh"))),
 

@@ -137,6 +137,8 @@ public final class CatalogTables {
             CREATE VIEW service_nodes AS
                 SELECT id AS node_id, started_at, state, CASE
                     WHEN state = 'ALIVE' THEN 0
+                    WHEN state <> 'LEFT' AND EXISTS (SELECT 1 FROM corrosion_members later
+                        WHERE later.host = m.host AND later.port = m.port AND later.started_at > m.started_at) THEN 3
                     WHEN state = 'SUSPECT' THEN 1
                     WHEN state = 'DOWN' AND (SELECT count(*) FROM corrosion_members lost
                             WHERE lost.state = 'DOWN' AND abs(lost.since - m.since) <= %1$d)
@@ -159,10 +161,15 @@ public final class CatalogTables {
                         WHEN s.source = 'client' THEN 'KEPT'
                         WHEN (SELECT count(*) FROM corrosion_members WHERE state IN ('ALIVE', 'SUSPECT')) > 1 THEN 'OUT'
                         ELSE 'KEPT' END
+                    WHEN n.state <> 'ALIVE' AND typeof(s.host) = 'text' AND (s.host NOT GLOB '*[^0-9.]*' OR s.host GLOB '*:*')
+                        AND EXISTS (SELECT 1 FROM services later
+                            WHERE later.namespace = s.namespace AND later.port = s.port AND later.host = s.host
+                                AND later.service <> s.service AND later.node_id <> s.node_id
+                                AND typeof(later.node_started) = 'integer' AND later.node_started > n.started_at) THEN 'OUT'
                     WHEN s.source IN ('client', 'api') AND (n.state = 'LEFT' OR s.node_started < n.started_at)
                         THEN iif(s.status = 'UP', 'SUSPECT', 'KEPT')
                     WHEN s.node_started < n.started_at THEN 'OUT'
-                    WHEN s.source IN ('client', 'api') AND n.state = 'DOWN' THEN 'KEPT'
+                    WHEN s.source IN ('client', 'api') AND n.standing >= 2 THEN 'KEPT'
                     WHEN s.status <> 'UP' AND n.standing < 3 THEN 'KEPT'
                     WHEN n.standing = 0 THEN 'UP'
                     WHEN n.standing = 1 THEN 'SUSPECT'

@@ -24,6 +24,9 @@ public enum Standing {
      */
     KEPT,
 
-    /** Its status is not UP for another reason, a check is critical, or its node has left, is down, or has restarted since. */
+    /**
+     * Its status is not UP for another reason, a check is critical, or its node has left, is down, or has restarted since. Or its node is not
+     * alive, and a later node has the address of that node or of the instance.
+     */
     OUT
 }

@@ -99,6 +99,7 @@ public final class RandomCatalogHistory {
             case 1 -> nodes.set(number, cluster.join(number + 1, now));
             default -> cluster.state(node, anyOf(Member.State.values()));
         }
+        cluster.changeHost(nodes.get(number), "10.0.1." + number / 2);
         return "member " + number;
     }
 

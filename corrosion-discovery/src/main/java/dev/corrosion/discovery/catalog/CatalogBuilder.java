@@ -3,6 +3,7 @@ package dev.corrosion.discovery.catalog;
 import dev.corrosion.Row;
 import dev.corrosion.discovery.ServiceName;
 import dev.corrosion.discovery.Standing;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the catalogue incrementally from instances and members. A change costs in proportion to the services that it affects.
+ * While instances of lost nodes are kept, each change also looks at the addresses of all instances.
  * Not thread-safe; used by one subscription of {@link CatalogFeed}.
  */
 final class CatalogBuilder {
@@ -43,6 +45,11 @@ final class CatalogBuilder {
 
     /** Instances whose standing has to be determined. */
     private Set<String> changedInstances = new HashSet<>();
+
+    /** See {@link CatalogRow#mayBeReplaced}. Empty while no node is lost. */
+    private final Set<String> ofLostNodes = new HashSet<>();
+
+    private Set<String> replaced = Set.of();
 
     private Set<Service> changedServices = new HashSet<>();
     private @Nullable NodeAvailability availability;
@@ -86,6 +93,7 @@ final class CatalogBuilder {
             CatalogRow row = Objects.requireNonNull(service.rows.remove(id));
             instancesByNode.computeIfPresent(row.nodeId(), (node, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
             changedInstances.remove(id);
+            ofLostNodes.remove(id);
             changedServices.add(service);
         }
     }
@@ -117,9 +125,10 @@ final class CatalogBuilder {
         if (known == null || !servicesRead) {
             return null;
         }
+        updateReplaced(known);
         for (String id : changedInstances) {
-            Service service = Objects.requireNonNull(servicesByInstance.get(id));
-            service.rows.computeIfPresent(id, (same, row) -> row.on(known));
+            Service service = serviceOf(id);
+            service.rows.computeIfPresent(id, (same, row) -> row.on(known, replaced.contains(id)));
             changedServices.add(service);
         }
         long revision = revisions.getAsLong();
@@ -138,6 +147,40 @@ final class CatalogBuilder {
         catalog =
                 new Catalog(namespaces, nodes, nodes == catalog.nodes() ? catalog.nodesRevision() : revision, revision);
         return catalog;
+    }
+
+    /** Finds the instances of lost nodes whose host and port belong to another instance now. */
+    private void updateReplaced(NodeAvailability known) {
+        changedInstances.forEach(ofLostNodes::remove);
+        changedInstances.stream().filter(id -> row(id).mayBeReplaced(known)).forEach(ofLostNodes::add);
+        Set<String> now = new HashSet<>();
+        if (!ofLostNodes.isEmpty()) {
+            Map<List<?>, List<String>> byAddress = ofLostNodes.stream().collect(Collectors.groupingBy(this::address));
+            for (String other : servicesByInstance.keySet()) {
+                for (String lost : byAddress.getOrDefault(address(other), List.of())) {
+                    if (row(lost).isReplacedBy(row(other), known)) {
+                        now.add(lost);
+                    }
+                }
+            }
+            ofLostNodes.stream()
+                    .filter(id -> now.contains(id) != replaced.contains(id))
+                    .forEach(changedInstances::add);
+        }
+        replaced = now;
+    }
+
+    private Service serviceOf(String id) {
+        return Objects.requireNonNull(servicesByInstance.get(id));
+    }
+
+    private CatalogRow row(String id) {
+        return Objects.requireNonNull(serviceOf(id).rows.get(id));
+    }
+
+    private List<?> address(String id) {
+        Row row = row(id).row();
+        return Arrays.asList(serviceOf(id).key.namespace(), row.get("host"), row.get("port"));
     }
 
     private static Catalog.Namespace with(Catalog.Namespace namespace, Service service, long revision) {

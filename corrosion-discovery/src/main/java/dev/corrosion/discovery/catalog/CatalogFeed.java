@@ -99,7 +99,7 @@ final class CatalogFeed {
     /** Reads the current catalogue. Blocks while SQLite runs the queries. */
     Catalog read() {
         CatalogBuilder builder = builder();
-        builder.applyMembers(hasAllNamespaces() ? NodeRows.read(corrosion) : corrosion.query(MemberQueries.STATES));
+        builder.applyMembers(hasAllNamespaces() ? NodeRows.read(corrosion) : corrosion.query(MemberQueries.DETAILS));
         builder.applyServices(RowChanges.ofCompleteResult(corrosion.query(services)));
         return Objects.requireNonNull(builder.build());
     }
@@ -139,7 +139,7 @@ final class CatalogFeed {
     }
 
     private Flux<List<Row>> members() {
-        return hasAllNamespaces() ? NodeRows.live(corrosion) : corrosion.live(MemberQueries.STATES);
+        return hasAllNamespaces() ? NodeRows.live(corrosion) : corrosion.live(MemberQueries.DETAILS);
     }
 
     /** One pair of subscriptions. */

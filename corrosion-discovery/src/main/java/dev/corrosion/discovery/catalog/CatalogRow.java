@@ -6,6 +6,7 @@ import dev.corrosion.Row;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.ServiceStatus;
 import dev.corrosion.discovery.Standing;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
@@ -21,6 +22,7 @@ public record CatalogRow(
         Row row, String id, String service, String tags, String nodeId, boolean callable, Standing standing) {
 
     private static final Pattern HOST = Pattern.compile("[]\\[A-Za-z0-9._:%-]+");
+    private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]*|.*:.*");
     private static final int MAX_PORT = 65_535;
 
     /** Returns a row whose standing is not known yet. */
@@ -43,9 +45,31 @@ public record CatalogRow(
         return hasValidHost(row) && row.get("port") instanceof Long port && port > 0 && port <= MAX_PORT;
     }
 
+    /**
+     * Returns whether calls may go to this instance although its node is lost, so that its address may have a new owner. Host names do not
+     * count, since services behind a proxy share them.
+     */
+    boolean mayBeReplaced(NodeAvailability nodes) {
+        NodeAvailability.Node node = nodes.byId().get(nodeId);
+        return node != null
+                && node.standing() != Standing.UP
+                && standing(nodes) != Standing.OUT
+                && !CatalogTables.EUREKA.equals(row.get("source"))
+                && row.get("host") instanceof String host
+                && IP_ADDRESS.matcher(host).matches();
+    }
+
+    /** Returns whether another instance at the same address is of another service, and of a node that has started later. */
+    boolean isReplacedBy(CatalogRow other, NodeAvailability nodes) {
+        return !other.service.equals(service)
+                && !other.nodeId.equals(nodeId)
+                && other.row.get("node_started") instanceof Long started
+                && started > Objects.requireNonNull(nodes.byId().get(nodeId)).startedAt();
+    }
+
     /** Returns this row with the standing that follows from its status, its checks and its node. */
-    CatalogRow on(NodeAvailability nodes) {
-        Standing now = standing(nodes);
+    CatalogRow on(NodeAvailability nodes, boolean replaced) {
+        Standing now = replaced ? Standing.OUT : standing(nodes);
         return now == standing ? this : new CatalogRow(row, id, service, tags, nodeId, callable, now);
     }
 

@@ -26,6 +26,7 @@ public record NodeAvailability(Map<String, Node> byId, Standing unknownNodes) {
      */
     public record Node(Standing standing, long startedAt, boolean hasLeft) {}
 
+    /** @param members without the columns host and port, no node counts as replaced */
     public static NodeAvailability of(List<Row> members) {
         long[] downSince = members.stream()
                 .filter(row -> "DOWN".equals(row.getString("state")))
@@ -35,6 +36,8 @@ public record NodeAvailability(Map<String, Node> byId, Standing unknownNodes) {
         long present = members.stream()
                 .filter(row -> "ALIVE".equals(row.getString("state")) || "SUSPECT".equals(row.getString("state")))
                 .count();
+        Map<String, Long> lastStartAt = new HashMap<>();
+        members.forEach(row -> lastStartAt.merge(address(row), row.getLong("started_at"), Math::max));
         Map<String, Node> byId = new HashMap<>();
         for (Row row : members) {
             Standing standing =
@@ -45,6 +48,9 @@ public record NodeAvailability(Map<String, Node> byId, Standing unknownNodes) {
                             countLostWithin(row.getLong("since"), downSince) >= present ? Standing.KEPT : Standing.OUT;
                         default -> Standing.OUT;
                     };
+            if (standing != Standing.UP && lastStartAt.getOrDefault(address(row), 0L) > row.getLong("started_at")) {
+                standing = Standing.OUT; // it has been replaced, and is not just cut off
+            }
             byId.put(
                     String.valueOf(row.getString("id")),
                     new Node(standing, row.getLong("started_at"), "LEFT".equals(row.getString("state"))));
@@ -79,6 +85,12 @@ public record NodeAvailability(Map<String, Node> byId, Standing unknownNodes) {
         Node now = byId.get(nodeId);
         Node then = before.byId.get(nodeId);
         return !Objects.equals(now, then) || (now == null && unknownNodes != before.unknownNodes);
+    }
+
+    private static String address(Row member) {
+        return member.columns().contains("host")
+                ? member.get("host") + " " + member.get("port")
+                : Columns.text(member, "id");
     }
 
     private static int countLostWithin(long since, long[] downSince) {

@@ -1,12 +1,15 @@
 package dev.corrosion.discovery.loadbalancer;
 
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.NoRouteToHostException;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.cloud.client.ServiceInstance;
@@ -18,6 +21,9 @@ import org.springframework.cloud.client.ServiceInstance;
 record Causes(Throwable thrown) {
 
     private static final int MAX_CAUSES = 16;
+
+    /** Netty ends its message with the address, as in {@code name/10.0.0.1:80}, {@code /10.0.0.1:80} or {@code /[0:0:0:0:0:0:0:1]:80}. */
+    private static final Pattern ADDRESS = Pattern.compile(".* (?<name>[^ /]*)/(?<ip>[^ /]+):(?<port>[0-9]{1,5})");
 
     private boolean include(Predicate<Throwable> kind) {
         return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
@@ -47,10 +53,20 @@ record Causes(Throwable thrown) {
                         || hasName(cause, "TimeoutException"));
     }
 
-    /** Netty ends the message with the address, as in {@code name/10.0.0.1:80}, {@code /10.0.0.1:80} or {@code /[::1]:80}. */
     boolean isRefusalBy(ServiceInstance instance) {
-        String address = ".*[ /]\\[?" + Pattern.quote(instance.getHost()) + "(]|/.*)?:" + instance.getPort();
-        return include(cause -> cause instanceof ConnectException
-                && String.valueOf(cause.getMessage()).matches(address));
+        return include(
+                cause -> cause instanceof ConnectException && names(String.valueOf(cause.getMessage()), instance));
+    }
+
+    /** IP addresses are compared as bytes, since an IPv6 address has many spellings. */
+    private static boolean names(String message, ServiceInstance instance) {
+        Matcher address = ADDRESS.matcher(message);
+        if (!address.matches() || Integer.parseInt(address.group("port")) != instance.getPort()) {
+            return false;
+        }
+        InetAddress ip = NetUtil.createInetAddressFromIpAddressString(instance.getHost());
+        return ip == null
+                ? address.group("name").equalsIgnoreCase(instance.getHost())
+                : ip.equals(NetUtil.createInetAddressFromIpAddressString(address.group("ip")));
     }
 }

@@ -49,6 +49,11 @@ final class Caller implements AutoCloseable {
         }
     }
 
+    /** Changes the host of the first instance of a service. */
+    void moveFirst(String service, String host) {
+        cluster.write(ServiceRows.set(service + 0, "host = '" + host + "'"));
+    }
+
     List<InstanceView> view(String service) {
         return new LoadBalancerEndpoint(context.getBean(LoadBalancers.class)).service(service);
     }

@@ -3,9 +3,12 @@ package dev.corrosion.discovery.loadbalancer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.discovery.loadbalancer.Backend.Fault;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
@@ -103,6 +106,20 @@ abstract class ClientContract {
         assertThat(caller().view(service))
                 .extracting(InstanceView::callsInFlight)
                 .containsOnly(0);
+    }
+
+    @Test
+    @Needs(Capability.IPV6)
+    void treatsRefusalAtIpv6AddressAlike() throws IOException {
+        try (Socket reserved = new Socket()) {
+            reserved.bind(new InetSocketAddress("::1", 0));
+            caller().register(service, reserved.getLocalPort(), good.port());
+            caller().moveFirst(service, "::1");
+
+            assertThat(calls(HttpMethod.POST, 4)).filteredOn(FAILED::equals).hasSize(showsThatNothingWasSent() ? 0 : 1);
+
+            awaitEjection();
+        }
     }
 
     @Test
