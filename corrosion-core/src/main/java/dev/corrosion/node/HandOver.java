@@ -113,7 +113,7 @@ final class HandOver {
             if (request.fetch() && !reply.stopping() && !reply.fetching()) {
                 sync.fetchNow(from.actorId());
             }
-            responder.send(Wire.encode(reply, from.software())).whenComplete((sent, failure) -> responder.end());
+            responder.send(Wire.payload(reply).complete()).whenComplete((sent, failure) -> responder.end());
         });
     }
 

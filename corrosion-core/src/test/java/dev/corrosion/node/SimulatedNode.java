@@ -182,13 +182,17 @@ public final class SimulatedNode {
     }
 
     /** Hands over and leaves the cluster. When the future completes, call {@link #stop}. */
-    public CompletableFuture<Void> leave() {
+    public CompletableFuture<Void> handOverAndLeave() {
         return node.handOver().start().thenCompose(unconfirmed -> {
             handOver = unconfirmed
                     .map(result -> result.failure() + " " + result.transactions())
                     .orElse(HANDED_OVER);
             return node.leave();
         });
+    }
+
+    public CompletableFuture<Void> leave() {
+        return node.leave();
     }
 
     /** Returns {@link #HANDED_OVER}, or why the hand-over has failed and for how many transactions; empty before its end. */

@@ -108,6 +108,9 @@ final class Machine {
     }
 
     void start() {
+        if (isLeaving) {
+            crash(1); // its hand-over takes too long
+        }
         if (process != null) {
             return;
         }
@@ -181,7 +184,7 @@ final class Machine {
 
     @SuppressWarnings("FutureReturnValueIgnored") // leaving does not fail
     private void leave(NodeRun leaving) {
-        leaving.node().leave().thenRun(() -> {
+        leaving.leave().thenRun(() -> {
             if (process == leaving) {
                 world.stopping(leaving);
                 leaving.stop();

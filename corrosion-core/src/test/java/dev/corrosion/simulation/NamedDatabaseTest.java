@@ -7,6 +7,7 @@ import static dev.corrosion.simulation.Shop.warnings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.SyncState;
+import dev.corrosion.internal.NodeInternals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -157,6 +158,9 @@ class NamedDatabaseTest {
         startBoth();
         a.crash(1);
         put(b, "lease", 100_000);
+        // Without a wait, the message that b has left is still on its way when a starts.
+        NodeInternals.of(b.named().process().node().corrosion()).limitHandOver(Duration.ZERO);
+        NodeInternals.of(b.process().node().corrosion()).limitHandOver(Duration.ZERO);
         shop.cluster.stop(b);
 
         shop.start(a, REFUSE);

@@ -100,7 +100,7 @@ final class NamedRun {
             then.run();
             return;
         }
-        leaving.node().leave().thenRun(() -> {
+        leaving.leave().thenRun(() -> {
             if (run == leaving) {
                 world.stopping(leaving);
                 leaving.stop();

@@ -1,6 +1,7 @@
 package dev.corrosion.simulation;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.feature.Feature;
 import dev.corrosion.node.SimulatedNode;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.Database;
@@ -16,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +108,11 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
 
     boolean isDead() {
         return dead;
+    }
+
+    /** Earlier versions leave without a hand-over. */
+    CompletableFuture<Void> leave() {
+        return machine.software.understands(Feature.HAND_OVER) ? node().handOverAndLeave() : node().leave();
     }
 
     /** Stops the process normally. */

@@ -46,6 +46,8 @@ class SameHistoryTest {
             selectMethod(WorkTest.class, "frequentWritesShareTransactionsOfTheReceiver"),
             selectMethod(WorkTest.class, "writeReachesADurableSubscriberInFewSteps"),
             selectClass(LoneNodeTest.class),
+            selectMethod(HandOverTest.class, "passesOnWhatItHasTakenOverToAMemberThatWasDown"),
+            selectMethod(ReusedAddressTest.class, "partitionHealsAfterEachNodeHasGotANewIdentity"),
             selectMethod(CrowdLinksTest.class, "emptyNodesThatStartAtOnceBecomeCurrentAndKeepFewLinks"),
             selectMethod(DamagedDiskTest.class, "countsTheRowsThatItCannotRead"),
             selectMethod(RolledBackDiskTest.class, "crashAndAbsenceKeepTheIdentity"),

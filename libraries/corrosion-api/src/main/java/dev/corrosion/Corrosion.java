@@ -259,7 +259,10 @@ public interface Corrosion extends AutoCloseable {
     /** Returns measurements and operations for operators. */
     Operations operations();
 
-    /** Leaves the cluster, completes running work and closes the database. Further calls do nothing. */
+    /**
+     * Waits up to 30 s until another member has the transactions of this node, and logs a warning if none has. Then leaves the cluster,
+     * completes running work and closes the database. Further calls do nothing.
+     */
     @Override
     void close();
 }

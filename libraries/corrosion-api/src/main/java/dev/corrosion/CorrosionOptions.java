@@ -455,7 +455,6 @@ public record CorrosionOptions(
 
         /**
          * Keeps a node with seed nodes {@linkplain Corrosion#unavailable unavailable} after each start until it is synced.
-         * When it is closed, it waits up to 10 s until a member has its last write.
          * Default: only a new node waits, and looks for a member with data for 5 s.
          *
          * @param timeout how long to look for a member with data; it does not limit the copying
