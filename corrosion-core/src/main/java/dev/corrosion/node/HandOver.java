@@ -227,13 +227,14 @@ final class HandOver {
             }
         }
 
-        /** If other nodes had all versions, each version is in doubt: these nodes may have stopped and lost their disks. */
+        /** Counts all versions if the nodes that had them may have stopped, relying on this node. */
         void giveUp(Failure failure, long onlyHere) {
             if (!result.isDone()) {
                 long all = context.committedVersions().values().stream()
                         .mapToLong(versions -> versions.applied().size())
                         .sum();
-                result.complete(Optional.of(new Unconfirmed(failure, onlyHere > 0 ? onlyHere : all)));
+                result.complete(Optional.of(
+                        new Unconfirmed(failure, onlyHere > 0 && failure != Failure.LAST_NODE ? onlyHere : all)));
             }
         }
 

@@ -47,8 +47,9 @@ class LastWritesTest {
 
                 assertThat(staying.query(Statement.of("SELECT k FROM t"))).hasSize(2);
                 assertThat(log.containing("Failed to hand over")).isZero();
+                staying.write(Statement.of("INSERT INTO t VALUES (3, 3)"));
             }
-            assertThat(log.containing("Failed to hand over 2 transaction(s)")).isOne();
+            assertThat(log.containing("Failed to hand over 3 transaction(s)")).isOne();
         }
     }
 

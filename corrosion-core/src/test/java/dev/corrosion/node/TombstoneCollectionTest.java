@@ -13,6 +13,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,6 +101,7 @@ class TombstoneCollectionTest {
         ActorId identity;
         try (Corrosion alone =
                 Corrosion.open(options("c").bootstrap(List.of()).port(0).build())) {
+            NodeInternals.of(alone).limitHandOver(Duration.ZERO); // it would fetch the snapshot at its stop
             identity = alone.actorId();
             add(alone, "born away");
             alone.write(Statement.of("UPDATE todo SET title = 'lost' WHERE id = 'gone'"));
