@@ -16,6 +16,7 @@
     <test.has-medium>true</test.has-medium>
     <test.has-long>true</test.has-long>
     <test.forks>2</test.forks>
+    <spring-boot-admin.version>4.1.5</spring-boot-admin.version>
   </properties>
 
   <dependencies>
@@ -198,6 +199,31 @@
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- This and the next: the part of Spring Boot Admin that discovers instances. -->
+      <groupId>de.codecentric</groupId>
+      <artifactId>spring-boot-admin-server</artifactId>
+      <version>${spring-boot-admin.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>de.codecentric</groupId>
+      <artifactId>spring-boot-admin-server-cloud</artifactId>
+      <version>${spring-boot-admin.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 </project>

@@ -58,6 +58,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
     private final InvalidRowLogger warnings = new InvalidRowLogger();
     private final Sinks.Many<InstanceIndex> catalogs = Sinks.many().replay().latest();
     private final List<Consumer<ServiceChangedEvent>> immediateListeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<String>> caches = new CopyOnWriteArrayList<>();
     private final InstanceListeners listeners = new InstanceListeners(MAX_LISTENERS);
     private final Disposable subscription;
     private volatile InstanceIndex catalog = InstanceIndex.EMPTY;
@@ -244,6 +245,20 @@ public final class CorrosionDiscovery implements AutoCloseable {
     }
 
     /**
+     * Like {@link #addImmediateListener}, with the name of each service whose lookup may have a new result. With another
+     * registry, that also depends on the instances that {@link #instances(String)} leaves out.
+     */
+    @Internal
+    public Listening addCache(Consumer<String> refresh) {
+        caches.add(refresh);
+        return () -> caches.remove(refresh);
+    }
+
+    void invalidate(String service) {
+        notifyEach(caches, service, service);
+    }
+
+    /**
      * Emits the difference to {@code base}, then each change; changes of one transaction are combined. Continues while
      * the application stops.
      */
@@ -266,6 +281,17 @@ public final class CorrosionDiscovery implements AutoCloseable {
                 now.namespace(options.namespace()).service(key).instances(),
                 options.filter(key),
                 options.includeUnhealthy());
+    }
+
+    DiscoveryOptions options() {
+        return options;
+    }
+
+    boolean isAlive(String nodeId) {
+        Catalog.Node node = Objects.requireNonNullElse(source.latest(), Catalog.EMPTY)
+                .nodes()
+                .get(nodeId);
+        return node != null && node.standing() == Standing.UP;
     }
 
     InstanceIndex catalog() {
@@ -311,8 +337,8 @@ public final class CorrosionDiscovery implements AutoCloseable {
 
     private static Flux<CatalogChange> steps(Flux<InstanceIndex> snapshots, InstanceIndex base) {
         return snapshots
-                .scan(new CatalogChange(base, List.of()), CatalogChange::to)
-                .filter(step -> !step.changes().isEmpty());
+                .scan(new CatalogChange(base, List.of(), false), CatalogChange::to)
+                .filter(CatalogChange::differs);
     }
 
     /** The views have the stored members, which are out of date while the node cannot write. */
@@ -365,19 +391,22 @@ public final class CorrosionDiscovery implements AutoCloseable {
         if (now != before || !loaded) {
             catalog = now;
             loaded = true;
+            if (!caches.isEmpty()) {
+                now.namesChangedSince(before).forEach(this::invalidate);
+            }
             if (!immediateListeners.isEmpty()) {
-                now.changesSince(before).forEach(this::notifyImmediateListeners);
+                now.changesSince(before).forEach(event -> notifyEach(immediateListeners, event, event.serviceId()));
             }
             catalogs.tryEmitNext(now).orThrow();
         }
     }
 
-    private void notifyImmediateListeners(ServiceChangedEvent event) {
-        for (Consumer<ServiceChangedEvent> listener : immediateListeners) {
+    private static <T> void notifyEach(List<Consumer<T>> all, T event, String service) {
+        for (Consumer<T> listener : all) {
             try {
                 listener.accept(event);
             } catch (RuntimeException e) {
-                log.error("Listener failed to handle a change of service {}", event.serviceId(), e);
+                log.error("Listener failed to handle a change of service {}", service, e);
             }
         }
     }
@@ -392,11 +421,18 @@ public final class CorrosionDiscovery implements AutoCloseable {
         void close();
     }
 
-    /** A snapshot and its differences to the previous one. */
-    record CatalogChange(InstanceIndex catalog, List<ServiceChangedEvent> changes) {
+    /**
+     * A snapshot and its differences to the previous one.
+     *
+     * @param differs whether any instance has changed, even one that callers do not get
+     */
+    record CatalogChange(InstanceIndex catalog, List<ServiceChangedEvent> changes, boolean differs) {
 
         private CatalogChange to(InstanceIndex next) {
-            return new CatalogChange(next, next.changesSince(catalog));
+            return new CatalogChange(
+                    next,
+                    next.changesSince(catalog),
+                    !next.namesChangedSince(catalog).isEmpty());
         }
     }
 }

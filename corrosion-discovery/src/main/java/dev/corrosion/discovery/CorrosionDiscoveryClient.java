@@ -25,6 +25,10 @@ public final class CorrosionDiscoveryClient implements DiscoveryClient {
         this.others = others;
     }
 
+    CorrosionDiscovery discovery() {
+        return discovery;
+    }
+
     @Override
     public String description() {
         return "Corrosion Discovery Client";

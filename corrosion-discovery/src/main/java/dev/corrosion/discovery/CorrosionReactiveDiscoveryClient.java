@@ -28,6 +28,10 @@ public final class CorrosionReactiveDiscoveryClient implements ReactiveDiscovery
         this.others = others;
     }
 
+    CorrosionDiscovery discovery() {
+        return discovery;
+    }
+
     @Override
     public String description() {
         return "Corrosion Reactive Discovery Client";

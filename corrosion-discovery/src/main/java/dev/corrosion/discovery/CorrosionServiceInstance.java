@@ -91,11 +91,13 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
         }
         Map<String, String> all = new HashMap<>(getMetadata());
         all.putAll(weight.metadata());
+        return Stream.of(copy(getServiceId(), all, standing));
+    }
+
+    CorrosionServiceInstance copy(String service, Map<String, String> metadata, Standing now) {
         String id = String.valueOf(getInstanceId());
-        String host = getHost();
-        int port = getPort();
-        return Stream.of(new CorrosionServiceInstance(
-                id, getServiceId(), nodeId, host, port, isSecure(), scheme, all, tags, status, standing, share));
+        return new CorrosionServiceInstance(
+                id, service, nodeId, getHost(), getPort(), isSecure(), scheme, metadata, tags, status, now, share);
     }
 
     private URI createUri() {

@@ -15,7 +15,8 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Publishes changes of the catalogue as application events: a {@link ServiceChangedEvent} for each changed service,
- * then one {@link HeartbeatEvent}, on which Spring Cloud Gateway rebuilds its routes. The value of the heartbeat
+ * then one {@link HeartbeatEvent}, on which Spring Cloud Gateway rebuilds its routes. Changes of instances that
+ * callers do not get cause only the heartbeat, for Spring Boot Admin. The value of the heartbeat
  * increases only with a change, so that routes are not rebuilt needlessly. Listeners are called in order on a dedicated
  * thread.
  *

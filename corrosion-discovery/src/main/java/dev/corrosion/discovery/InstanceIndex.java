@@ -78,6 +78,25 @@ final class InstanceIndex {
         return names;
     }
 
+    /** Like {@link #serviceNames}, but includes the services without callable instances. */
+    List<String> applicationNames() {
+        return servicesByKey.values().stream()
+                .filter(entry -> !entry.isManagement())
+                .map(ServiceEntry::name)
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the names of the services in which any instance differs from an earlier snapshot, callable or not. */
+    List<String> namesChangedSince(InstanceIndex earlier) {
+        return SnapshotMap.changedKeys(earlier.servicesByKey, servicesByKey).stream()
+                .filter(key ->
+                        !service(key).instances().equals(earlier.service(key).instances()))
+                .map(key ->
+                        servicesByKey.getOrDefault(key, earlier.service(key)).name())
+                .toList();
+    }
+
     /** Returns a service by any spelling of its name. Does not allocate if the name is spelled as registered. */
     ServiceEntry service(String serviceId) {
         ServiceEntry entry = servicesByKey.get(serviceId);

@@ -89,6 +89,10 @@ final class ServiceEntry implements CatalogService {
         return !management && !selected().isEmpty();
     }
 
+    boolean isManagement() {
+        return management;
+    }
+
     @Override
     public String name() {
         return name;

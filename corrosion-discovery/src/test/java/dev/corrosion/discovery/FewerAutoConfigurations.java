@@ -25,7 +25,7 @@ public final class FewerAutoConfigurations implements AutoConfigurationImportFil
 
     /** The two gateways exclude each other, so a test names the packages of these that it wants. */
     private static final Pattern CLIENTS = Pattern.compile(
-            "org\\.springframework\\.cloud\\.(gateway|openfeign|circuitbreaker)\\..*|.*\\.resilience4j\\..*");
+            "org\\.springframework\\.cloud\\.(gateway|openfeign|circuitbreaker)\\..*|.*\\.resilience4j\\..*|de\\.codecentric\\..*");
 
     public static final String CLIENT_PACKAGES = "test.client-packages";
 

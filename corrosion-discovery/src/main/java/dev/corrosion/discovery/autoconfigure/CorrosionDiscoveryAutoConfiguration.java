@@ -3,6 +3,7 @@ package dev.corrosion.discovery.autoconfigure;
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.DiscoveryEventPublisher;
+import dev.corrosion.discovery.MergingPostProcessor;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.eureka.EurekaLeftovers;
 import dev.corrosion.spring.CorrosionDatabases;
@@ -17,6 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClas
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.client.actuator.HasFeatures;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -46,6 +48,11 @@ public final class CorrosionDiscoveryAutoConfiguration {
             LiveCatalog catalog) {
         return new CorrosionDiscovery(
                 Databases.global(corrosion, databases), liveStreams, properties.options(), catalog);
+    }
+
+    @Bean
+    static MergingPostProcessor corrosionMergingPostProcessor(ApplicationContext context) {
+        return new MergingPostProcessor(context);
     }
 
     @Bean

@@ -15,7 +15,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether to enable service discovery and registration with Corrosion.
  * @param order Order of this discovery client among all clients of the application. The first client that has instances
- *     of a service is used.
+ *     of a service is used. Registries with the same order as this one are merged with it.
  * @param namespace Namespace in which services are registered and looked up. Services in other namespaces are not
  *     visible.
  * @param includeUnhealthy Whether lookups also return instances that should not be called, such as those with failing

@@ -3,6 +3,7 @@ package dev.corrosion.discovery.autoconfigure;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.discovery.OtherDiscoveryClients;
 import dev.corrosion.discovery.autoconfigure.WebServerDetails.Server;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.registration.AdvertisedHost;
@@ -16,6 +17,8 @@ import dev.corrosion.discovery.registration.HandMadeRegistrations;
 import dev.corrosion.discovery.registration.HealthSource;
 import dev.corrosion.discovery.registration.Machine;
 import dev.corrosion.discovery.registration.Network;
+import dev.corrosion.discovery.registration.OtherRegistrationStatus;
+import dev.corrosion.discovery.registration.ProcessMarker;
 import dev.corrosion.discovery.registration.RegistrationCallbacks;
 import dev.corrosion.discovery.registration.RegistrationRules;
 import dev.corrosion.spring.CorrosionDatabases;
@@ -27,6 +30,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -259,6 +263,30 @@ public final class CorrosionRegistrationAutoConfiguration {
                     new RegistrationCallbacks(callbacks.orderedStream().toList()),
                     rules(properties),
                     source(properties.health(), health));
+        }
+
+        @Bean
+        static ProcessMarker corrosionProcessMarker(ListableBeanFactory beans) {
+            return new ProcessMarker(beans);
+        }
+
+        @Bean
+        static StatusEndpointPostProcessor corrosionStatusEndpointPostProcessor(ListableBeanFactory beans) {
+            return new StatusEndpointPostProcessor(beans);
+        }
+
+        @Bean
+        OtherRegistrationStatus corrosionOtherRegistrationStatus(
+                ListableBeanFactory beans,
+                CorrosionServiceRegistry registry,
+                CorrosionRegistration registration,
+                CorrosionRegistrationProperties properties) {
+            return new OtherRegistrationStatus(
+                    beans,
+                    registry,
+                    registration,
+                    new OtherDiscoveryClients(beans)::blocking,
+                    properties.health().interval());
         }
 
         private static boolean registersManagement(Environment environment) {

@@ -3,7 +3,6 @@ package dev.corrosion.discovery.loadbalancer;
 import static org.springframework.cloud.loadbalancer.core.CachingServiceInstanceListSupplier.SERVICE_INSTANCE_CACHE_NAME;
 
 import dev.corrosion.discovery.CorrosionDiscovery;
-import dev.corrosion.discovery.ServiceChangedEvent;
 import dev.corrosion.discovery.ServiceName;
 import dev.corrosion.internal.Pool;
 import java.time.Duration;
@@ -98,7 +97,7 @@ public final class LoadBalancerCacheRefresher implements SmartLifecycle {
     @Override
     public synchronized void start() {
         if (listener == null) {
-            listener = discovery.addImmediateListener(this::onChange);
+            listener = discovery.addCache(this::onChange);
         }
     }
 
@@ -121,8 +120,7 @@ public final class LoadBalancerCacheRefresher implements SmartLifecycle {
         return Integer.MIN_VALUE;
     }
 
-    private void onChange(ServiceChangedEvent event) {
-        String service = event.serviceId();
+    private void onChange(String service) {
         if (refresh(service)) {
             Disposable timer = Mono.delay(SECOND_REFRESH_DELAY, scheduler).subscribe(tick -> refreshAgain(service));
             Optional.ofNullable(timers.put(service, timer)).ifPresent(Disposable::dispose);

@@ -381,6 +381,12 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         }
     }
 
+    /** Lets {@link #setStatus} accept an instance before it is registered. */
+    synchronized void expect(CorrosionRegistration registration) {
+        instances.putIfAbsent(
+                registration.getInstanceId(), new WantedInstance(registration, Phase.WITHDRAWN, HealthReport.UP, null));
+    }
+
     private boolean isUnpublished(String id) {
         return registered(id)
                 .filter(instance -> !instance.report().equals(rows.published(id)))

@@ -1,19 +1,24 @@
 package dev.corrosion.discovery.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.discovery.registration.CorrosionAutoServiceRegistration;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.cloud.client.DefaultServiceInstance;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.cloud.client.serviceregistry.AbstractAutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationProperties;
@@ -24,6 +29,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** Applications that also have another registry, defined like those of Spring Cloud. */
 @NullUnmarked
@@ -62,7 +68,77 @@ class OtherRegistryTests {
         assertThat(other.registered).isEmpty();
     }
 
+    @Test
+    void bothRegistrationsNameTheSameProcess() {
+        var context = applications.run(WebApplicationType.NONE, OtherRegistryConfiguration.class);
+
+        assertThat(applications.services("metadata ->> 'corrosion-process'"))
+                .containsExactly(
+                        context.getBean(OtherRegistration.class).getMetadata().get("corrosion-process"));
+    }
+
+    @Test
+    void statusOfTheEndpointReachesBothRegistries() {
+        var context = applications.run(WebApplicationType.NONE, OtherRegistryConfiguration.class);
+        ServiceRegistryEndpoint endpoint = context.getBean(ServiceRegistryEndpoint.class);
+
+        for (String status : List.of("OUT_OF_SERVICE", "UP", "DOWN", "UP")) {
+            endpoint.setStatus(status);
+            assertThat(applications.services("status")).containsExactly(status);
+            assertThat(endpoint.getStatus().getBody()).isEqualTo(status);
+        }
+
+        context.getBean(OtherRegistry.class).fails = true;
+        assertThatThrownBy(() -> endpoint.setStatus("misspelled")).hasMessage("refused");
+        assertThat(applications.services("status")).containsExactly("UP");
+        assertThatThrownBy(() -> endpoint.setStatus("OUT_OF_SERVICE")).hasMessage("refused");
+        assertThat(applications.services("status")).containsExactly("OUT_OF_SERVICE");
+    }
+
+    @Test
+    void statusWaitsForTheRegistration() {
+        var context = applications.run(
+                WebApplicationType.NONE,
+                OtherRegistryConfiguration.class,
+                "corrosion.discovery.lifecycle.enabled=false");
+
+        context.getBean(ServiceRegistryEndpoint.class).setStatus("OUT_OF_SERVICE");
+        context.getBean(CorrosionAutoServiceRegistration.class).start();
+
+        assertThat(applications.services("status")).containsExactly("OUT_OF_SERVICE");
+    }
+
+    @Test
+    void endpointWorksIfTheApplicationDoesNotRegisterWithTheOtherRegistry() {
+        var context = applications.run(WebApplicationType.NONE, OtherRegistry.class);
+
+        context.getBean(ServiceRegistryEndpoint.class).setStatus("OUT_OF_SERVICE");
+
+        assertThat(applications.services("status")).containsExactly("OUT_OF_SERVICE");
+    }
+
+    @Test
+    void followsAnOperatorWhoUsesTheOtherRegistry() {
+        var context = applications.run(
+                WebApplicationType.NONE, OtherRegistryConfiguration.class, "corrosion.discovery.health.interval=100ms");
+        ListedInstances listed = context.getBean(ListedInstances.class);
+        ConditionFactory withHeartbeats =
+                await().conditionEvaluationListener(condition -> context.publishEvent(new HeartbeatEvent(listed, 1)));
+        // Consul also reports this for the maintenance of another instance with the same ID.
+        context.getBean(OtherRegistry.class).statuses.add("OUT_OF_SERVICE");
+        listed.instances.add(context.getBean(OtherRegistration.class));
+        withHeartbeats.until(() -> listed.lookups.get() > 1);
+        assertThat(applications.services("status")).containsExactly("UP");
+
+        ServiceInstance own = listed.instances.remove(0);
+        withHeartbeats.until(() -> applications.services("status").contains("OUT_OF_SERVICE"));
+
+        listed.instances.add(own);
+        withHeartbeats.until(() -> applications.services("status").contains("UP"));
+    }
+
     @Configuration(proxyBeanMethods = false)
+    @Import(ListedInstances.Clients.class)
     static class OtherRegistryConfiguration {
 
         @Bean
@@ -94,13 +170,14 @@ class OtherRegistryTests {
 
     static class OtherRegistration extends DefaultServiceInstance implements Registration {
         OtherRegistration() {
-            super("other", "orders", "localhost", 1, false, Map.of());
+            super("other", "orders", "localhost", 1, false, new HashMap<>());
         }
     }
 
     static class OtherRegistry implements ServiceRegistry<OtherRegistration> {
         final List<String> registered = new CopyOnWriteArrayList<>();
         final List<String> statuses = new CopyOnWriteArrayList<>();
+        volatile boolean fails;
 
         @Override
         public void register(OtherRegistration registration) {
@@ -117,13 +194,16 @@ class OtherRegistryTests {
 
         @Override
         public void setStatus(OtherRegistration registration, String status) {
+            if (fails) {
+                throw new IllegalStateException("refused");
+            }
             statuses.add(status);
         }
 
         @Override
         @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
         public <T> T getStatus(OtherRegistration registration) {
-            return (T) "UP";
+            return (T) (statuses.isEmpty() ? "UP" : statuses.get(statuses.size() - 1));
         }
     }
 
