@@ -14,6 +14,7 @@ import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.cloud.client.DefaultServiceInstance;
@@ -69,6 +70,7 @@ class OtherRegistryTests {
     }
 
     @Test
+    @Tag("medium")
     void bothRegistrationsNameTheSameProcess() {
         var context = applications.run(WebApplicationType.NONE, OtherRegistryConfiguration.class);
 
@@ -96,6 +98,7 @@ class OtherRegistryTests {
     }
 
     @Test
+    @Tag("medium")
     void statusWaitsForTheRegistration() {
         var context = applications.run(
                 WebApplicationType.NONE,
@@ -109,6 +112,7 @@ class OtherRegistryTests {
     }
 
     @Test
+    @Tag("medium")
     void endpointWorksIfTheApplicationDoesNotRegisterWithTheOtherRegistry() {
         var context = applications.run(WebApplicationType.NONE, OtherRegistry.class);
 
@@ -118,6 +122,7 @@ class OtherRegistryTests {
     }
 
     @Test
+    @Tag("medium")
     void followsAnOperatorWhoUsesTheOtherRegistry() {
         var context = applications.run(
                 WebApplicationType.NONE, OtherRegistryConfiguration.class, "corrosion.discovery.health.interval=100ms");
