@@ -106,6 +106,12 @@ final class ActivityReport {
         if (state.stopsRollout()) {
             sync.add(state.reason());
         }
+        parts.context()
+                .host()
+                .error()
+                .ifPresent(error -> sync.add(
+                        "replication and subscriptions may have stopped until the node is opened again: a task ended with "
+                                + error));
         problems.put(Part.SYNC, sync);
         problems.put(Part.TRANSPORT, parts.security().problems());
         return problems;

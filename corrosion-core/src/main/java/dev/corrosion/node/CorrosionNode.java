@@ -286,6 +286,18 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
     }
 
     @Override
+    public Optional<Throwable> threadFailure() {
+        return context.database().writerError().or(context.host()::error);
+    }
+
+    @Override
+    public boolean hasDiskFailure() {
+        Database database = context.database();
+        return database.writerError().isEmpty()
+                && (database.writerFailure().isPresent() || database.diskError().isPresent());
+    }
+
+    @Override
     public WriteResult write(Statement... statements) {
         return Futures.join(submit(List.of(statements)));
     }

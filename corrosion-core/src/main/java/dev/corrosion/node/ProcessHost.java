@@ -22,6 +22,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -44,8 +45,11 @@ public final class ProcessHost implements Host {
 
     private final Incidents incidents = new Incidents(clock());
 
-    private final Pool subscriberThreads = Pool.growing("corrosion-subscribers", reporter("subscribers"));
+    private final Pool subscriberThreads =
+            Pool.growing("corrosion-subscribers", failure -> report("subscribers", failure));
     private final Scheduler subscribers = subscriberThreads.asScheduler();
+
+    private volatile @Nullable Throwable error;
 
     /** Null for QUIC. */
     private final @Nullable TransportFactory transports;
@@ -67,9 +71,11 @@ public final class ProcessHost implements Host {
 
     @Override
     public EventLoop newLoop(Transport transport) {
-        return transport instanceof QuicTransport quic
-                ? new ThreadEventLoop(quic.thread(), reporter("quic"))
-                : new ThreadEventLoop("node", reporter("node"));
+        if (transport instanceof QuicTransport quic) {
+            quic.reportErrorsTo(reporter("quic"));
+            return new ThreadEventLoop(quic.thread(), reporter("quic"));
+        }
+        return new ThreadEventLoop("node", reporter("node"));
     }
 
     @Override
@@ -92,7 +98,22 @@ public final class ProcessHost implements Host {
     }
 
     private Consumer<Throwable> reporter(String name) {
-        return failure -> incidents.report(
+        return failure -> {
+            // The depth of the stack depends on the input, so opening the node again would not help.
+            if (error == null && failure instanceof Error && !(failure instanceof StackOverflowError)) {
+                error = failure;
+            }
+            report(name, failure);
+        };
+    }
+
+    @Override
+    public Optional<Throwable> error() {
+        return Optional.ofNullable(error);
+    }
+
+    private void report(String name, Throwable failure) {
+        incidents.report(
                 name,
                 "a task of corrosion-" + name + " failed with "
                         + failure.getClass().getName()

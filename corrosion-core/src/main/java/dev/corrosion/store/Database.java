@@ -2,11 +2,15 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
+import dev.corrosion.internal.Errors;
+import dev.corrosion.store.file.FileLostException;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.CopyProgress;
 import dev.corrosion.store.sqlite.DamageSigns;
 import dev.corrosion.store.sqlite.DatabaseBackup;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
+import dev.corrosion.store.sqlite.SqlErrors;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -142,6 +146,14 @@ public interface Database extends AutoCloseable {
 
     /** Returns the failure that ended the writer thread. Nothing can be written until the file is opened again. */
     Optional<Throwable> writerFailure();
+
+    /** Returns the {@link #writerFailure} unless the files or their disk are its cause. */
+    default Optional<Throwable> writerError() {
+        return writerFailure()
+                .filter(failure -> !SqlErrors.isFatal(failure)
+                        && !Errors.hasCause(
+                                failure, cause -> cause instanceof IOException || cause instanceof FileLostException));
+    }
 
     /** Returns where errors are reported that may mean a damaged file. Users of {@link #openReader} report theirs. */
     DamageSigns damageSigns();

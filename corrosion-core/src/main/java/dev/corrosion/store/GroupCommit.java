@@ -1,6 +1,7 @@
 package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.Errors;
 import dev.corrosion.store.file.FileGuard;
 import dev.corrosion.store.file.FileLostException;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -181,6 +182,7 @@ final class GroupCommit {
             completed.add(write);
             return true;
         } catch (Throwable e) {
+            Errors.awaitRoom(e);
             boolean undone = shares && undo(e);
             List<PendingWrite<?>> again = new ArrayList<>();
             if (!undone) {
@@ -237,6 +239,7 @@ final class GroupCommit {
             files.committing();
             transaction.commit();
         } catch (Throwable e) {
+            Errors.awaitRoom(e);
             rollBack(e);
             completed.forEach(write -> failed.add(new Failed(write, e)));
             completed.clear();
@@ -280,6 +283,7 @@ final class GroupCommit {
     }
 
     private static void failAfterCommit(PendingWrite<?> write, Throwable e) {
+        Errors.awaitRoom(e);
         if (e instanceof FileLostException) {
             write.fail(e);
             return;

@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.Threads;
 import java.nio.channels.FileChannel;
 import java.util.ArrayDeque;
@@ -113,6 +114,7 @@ final class WalFlusher implements AutoCloseable {
             waiting.clear();
             waiting.notifyAll();
         }
+        Errors.awaitRoom(e);
         log.error(
                 "Failed to flush the WAL, or to notify its listeners; nothing more can be written until the node"
                         + " is restarted",

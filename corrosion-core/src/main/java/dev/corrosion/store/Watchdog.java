@@ -1,11 +1,10 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.Pool;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
@@ -22,8 +21,6 @@ final class Watchdog implements AutoCloseable {
 
     /** Delay of a check that is not needed. */
     static final long NEVER = Long.MAX_VALUE / 2;
-
-    private static final Logger log = LoggerFactory.getLogger(Watchdog.class);
 
     /** Task with a deadline. */
     interface Watched {
@@ -69,9 +66,10 @@ final class Watchdog implements AutoCloseable {
 
     private synchronized void plan(long due) {
         if (!closed && due - planned < 0) {
-            planned = due;
-            timer.dispose();
+            Disposable former = timer;
             timer = scheduler.schedule(this::checkAll, due - System.nanoTime(), TimeUnit.NANOSECONDS);
+            planned = due; // only now, since scheduling can run out of memory
+            former.dispose();
         }
     }
 
@@ -86,7 +84,7 @@ final class Watchdog implements AutoCloseable {
                 one.check(now);
                 next = Math.min(next, one.untilCheck(now));
             } catch (Throwable e) { // an Error must not end the checks either
-                log.error("Failed to enforce a timeout", e);
+                Errors.survive(e);
                 next = 0;
             }
         }

@@ -148,13 +148,12 @@ final class WriteQueue {
         notifyAll();
     }
 
-    /** Rejects new tasks for this reason, and returns those that were waiting. */
+    /** Rejects new tasks for this reason, and returns those that wait. They stay until they are removed. */
     synchronized List<PendingWrite<?>> end(Supplier<DatabaseClosedException> reason) {
         ended = reason;
         List<PendingWrite<?>> left = new ArrayList<>();
         for (Waiting waiting : lanes.values()) {
             left.addAll(waiting.writes);
-            waiting.writes.clear();
         }
         return left;
     }

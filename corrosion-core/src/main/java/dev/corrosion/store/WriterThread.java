@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.store.file.FileGuard;
 import dev.corrosion.store.file.FileLostException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,9 @@ final class WriterThread implements AutoCloseable {
     private final DamageSigns damageSigns;
     private final ThreadActivity activity = new ThreadActivity();
     private final Thread thread;
+
+    /** Created in advance, for a full heap. */
+    private final Consumer<Throwable> failAll = this::failAll;
 
     /** Failure that ended the thread prematurely. */
     private volatile @Nullable Throwable failure;
@@ -139,11 +144,19 @@ final class WriterThread implements AutoCloseable {
     /** Fails all pending tasks, since the thread ends although the database is not being closed. */
     private void abandon(Throwable cause) {
         failure = cause;
-        List<PendingWrite<?>> left = new ArrayList<>(commits.unreported());
-        left.addAll(queue.end(() -> ended(cause)));
-        left.forEach(write -> write.fail(ended(cause)));
+        Errors.awaitRoom(cause);
+        Errors.insist(failAll, cause);
         log.error("The writer thread of the database failed; {}", consequence(cause), cause);
         damageSigns.report(cause);
+    }
+
+    private void failAll(Throwable cause) {
+        List<PendingWrite<?>> left = new ArrayList<>(commits.unreported());
+        left.addAll(queue.end(() -> ended(cause)));
+        for (PendingWrite<?> write : left) {
+            write.fail(ended(cause));
+            queue.remove(write);
+        }
     }
 
     /** A restart is no remedy for damage: a node either heals by itself, or does not start again. */

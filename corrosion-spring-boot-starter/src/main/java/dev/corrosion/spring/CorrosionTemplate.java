@@ -11,6 +11,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.spring.observation.CorrosionObservation;
@@ -137,8 +138,11 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /** Completes when a version has been applied on this node; see {@link Corrosion#await}. */
     public Mono<Void> await(ActorId actorId, long version, Duration timeout) {
-        return Mono.<Void>fromRunnable(() -> corrosion.await(actorId, version, timeout))
-                .subscribeOn(calls);
+        return run(() -> {
+                    corrosion.await(actorId, version, timeout);
+                    return true;
+                })
+                .then();
     }
 
     /** Completes when a transaction of another node has been applied on this node. */
@@ -310,9 +314,20 @@ public final class CorrosionTemplate implements AutoCloseable {
     }
 
     private <T> Mono<T> call(CorrosionObservation kind, List<Statement> statements, Callable<T> call) {
-        return Mono.deferContextual(
-                subscriber -> Mono.fromCallable(observations.observed(kind, statements, subscriber, call))
-                        .subscribeOn(calls));
+        return Mono.deferContextual(subscriber -> run(observations.observed(kind, statements, subscriber, call)));
+    }
+
+    /** Reactor throws these errors instead of signalling them, so the caller would wait for ever. */
+    private <T> Mono<T> run(Callable<T> call) {
+        return Mono.fromCallable(() -> {
+                    try {
+                        return call.call();
+                    } catch (VirtualMachineError | LinkageError e) {
+                        Errors.awaitRoom(e);
+                        throw new CorrosionException("the call ended with " + e, e);
+                    }
+                })
+                .subscribeOn(calls);
     }
 
     private Statement[] converted(Statement[] statements) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -63,6 +64,11 @@ public interface Host {
     /** Returns what is wrong with the threads at present. */
     default List<String> warnings() {
         return List.of();
+    }
+
+    /** Returns the first {@link Error} that has ended a task of the node itself. Its state may be incomplete since. */
+    default Optional<Throwable> error() {
+        return Optional.empty();
     }
 
     Database openDatabase(CorrosionOptions options, ConnectionSetup setup);

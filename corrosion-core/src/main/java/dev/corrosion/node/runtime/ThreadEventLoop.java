@@ -1,5 +1,6 @@
 package dev.corrosion.node.runtime;
 
+import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.internal.Ticks;
 import dev.corrosion.store.ThreadActivity;
@@ -93,12 +94,11 @@ public final class ThreadEventLoop implements EventLoop {
 
     private Runnable guarded(Runnable task) {
         return () -> {
-            occupation.begin();
             try {
+                occupation.begin();
                 task.run();
             } catch (RuntimeException | Error e) {
-                log.error("Failed to handle an event", e);
-                onFailure.accept(e);
+                Errors.survive(e, onFailure);
             } finally {
                 occupation.end();
             }

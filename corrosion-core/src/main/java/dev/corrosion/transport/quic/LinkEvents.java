@@ -1,5 +1,6 @@
 package dev.corrosion.transport.quic;
 
+import dev.corrosion.internal.Errors;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -55,6 +56,7 @@ final class LinkEvents extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Errors.note(cause);
         log.debug("Error on the link to {}: {}", link.remote(), cause.toString());
     }
 

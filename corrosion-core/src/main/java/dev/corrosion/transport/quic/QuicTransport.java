@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
+import dev.corrosion.internal.NettyLoops;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.ExchangeHandler;
@@ -38,6 +39,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -315,6 +317,11 @@ public final class QuicTransport implements Transport {
     /** Returns the thread of this transport, for tasks that do not block. It ends when the transport is closed. */
     public ScheduledExecutorService thread() {
         return sockets.loop();
+    }
+
+    /** Names who is told of an {@link Error} on the thread of this transport. */
+    public void reportErrorsTo(Consumer<Throwable> listener) {
+        NettyLoops.reportTo(sockets.loop(), listener);
     }
 
     /** Returns the current counters. */

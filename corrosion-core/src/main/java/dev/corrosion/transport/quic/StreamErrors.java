@@ -1,5 +1,6 @@
 package dev.corrosion.transport.quic;
 
+import dev.corrosion.internal.Errors;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import org.slf4j.Logger;
@@ -12,6 +13,7 @@ final class StreamErrors extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Errors.note(cause);
         log.debug("Error on stream {}: {}", context.channel(), cause.toString());
     }
 }

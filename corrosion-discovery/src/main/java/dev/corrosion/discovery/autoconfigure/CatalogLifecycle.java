@@ -14,7 +14,7 @@ final class CatalogLifecycle implements SmartLifecycle {
     private final BooleanSupplier nodeStops;
     private volatile boolean running;
 
-    /** @param nodeStops returns whether the present stop of the context also closes the node */
+    /** @param nodeStops returns whether the present stop of the context is a pause, after which the streams must begin anew */
     CatalogLifecycle(LiveCatalog catalog, BooleanSupplier nodeStops) {
         this.catalog = catalog;
         this.nodeStops = nodeStops;

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.autoconfigure;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
@@ -44,7 +45,8 @@ class LiveCatalogConfiguration {
             ObjectProvider<CorrosionDatabases> databases,
             LiveCatalog catalog,
             ConfigurableApplicationContext context) {
-        boolean pausable = Databases.global(corrosion, databases) instanceof Lifecycle;
+        Corrosion global = Databases.global(corrosion, databases);
+        boolean pausable = global instanceof Lifecycle || global instanceof CorrosionClient;
         return new CatalogLifecycle(catalog, () -> pausable && !context.isClosed());
     }
 }

@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.Pool;
 import java.time.Duration;
@@ -249,7 +250,8 @@ public final class LiveCatalog implements AutoCloseable {
     private void tell(Consumer<Catalog> listener, Catalog now) {
         try {
             listener.accept(now);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
+            Errors.note(e);
             if (behind.add(listener)) {
                 log.error(
                         "Failed to pass on a change of the service catalogue; retrying in {}", LISTENER_RETRY_DELAY, e);

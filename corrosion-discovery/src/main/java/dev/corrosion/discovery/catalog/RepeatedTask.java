@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.catalog;
 
+import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.Pool;
 import java.time.Duration;
@@ -67,6 +68,7 @@ public final class RepeatedTask {
             failures.succeeded("This node can {} again", purpose);
             return next;
         } catch (Exception | Error e) {
+            Errors.awaitRoom(e);
             failures.failed("Failed to {}; trying again: {}", purpose, e.toString());
             log.debug("The cause was", e);
             return retry;

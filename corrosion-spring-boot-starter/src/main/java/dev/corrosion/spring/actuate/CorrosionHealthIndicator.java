@@ -8,10 +8,12 @@ import dev.corrosion.NodeStatus;
 import dev.corrosion.SyncState;
 import dev.corrosion.client.diagnosis.Diagnosis;
 import dev.corrosion.client.diagnosis.Finding;
+import dev.corrosion.internal.NodeInternals;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.context.Lifecycle;
@@ -35,12 +37,14 @@ public final class CorrosionHealthIndicator extends AbstractHealthIndicator {
 
     @Override
     protected void doHealthCheck(Health.Builder builder) {
+        Optional<Throwable> failure = NodeInternals.of(corrosion).threadFailure();
+        failure.ifPresent(cause -> builder.withDetail("error", cause.toString()));
         if (corrosion instanceof Lifecycle lifecycle && !lifecycle.isRunning()) {
-            builder.unknown().withDetail("node", "not open");
+            builder.status(failure.isEmpty() ? "UNKNOWN" : "DOWN").withDetail("node", "not open");
             return;
         }
         NodeStatus status = corrosion.status();
-        builder.status(status.problems().isEmpty() ? "UP" : "DOWN");
+        builder.status(status.problems().isEmpty() && failure.isEmpty() ? "UP" : "DOWN");
         builder.withDetail("node", status.actorId().toString());
         builder.withDetail("database", database(status));
         builder.withDetail("membership", membership(status));

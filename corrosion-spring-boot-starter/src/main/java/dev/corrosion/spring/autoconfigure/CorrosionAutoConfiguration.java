@@ -183,8 +183,8 @@ public final class CorrosionAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(Corrosion.class)
-    IdentityRenewer corrosionIdentityRenewer(ConfigurableApplicationContext context) {
-        return new IdentityRenewer(context);
+    ContextRestarter corrosionContextRestarter(ConfigurableApplicationContext context) {
+        return new ContextRestarter(context);
     }
 
     @Bean(destroyMethod = "close")
@@ -194,7 +194,7 @@ public final class CorrosionAutoConfiguration {
             CorrosionProperties properties,
             DatabaseProperties database,
             CorrosionOpener opener,
-            IdentityRenewer renewer,
+            ContextRestarter renewer,
             ConfigurableApplicationContext context) {
         TestIsolation.of(context.getEnvironment()).ifPresent(test -> test.opens(options.database()));
         DatabaseLayout layout = database.layout(properties.schema().locations(), context);

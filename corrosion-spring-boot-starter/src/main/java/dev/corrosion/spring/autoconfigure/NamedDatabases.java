@@ -89,7 +89,7 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
                     databases.nodes.put(name, node);
                     return start(name, node, name.equals(named.own()), opener);
                 };
-                databases.add(name, context.getBean(IdentityRenewer.class).watch(global.openAnother(open)));
+                databases.add(name, context.getBean(ContextRestarter.class).watch(global.openAnother(open)));
             }
             return databases;
         } catch (RuntimeException e) {

@@ -5,6 +5,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.BackupStep;
+import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.internal.Threads;
 import java.io.Closeable;
@@ -91,7 +92,8 @@ public final class BackupSchedule implements SmartLifecycle {
         Duration pause = RETRY;
         try {
             pause = check();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
+            Errors.awaitRoom(e);
             if (isRunning()) {
                 log.error(
                         "Scheduled backup failed; it is repeated in {} minutes: {}", RETRY.toMinutes(), e.getMessage());

@@ -11,6 +11,7 @@ import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.delivery.QueryKey;
 import dev.corrosion.internal.BackOff;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.Threads;
 import dev.corrosion.spring.CorrosionTemplate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
     /** Maximum number of queued tasks. Each listener has at most one. */
     private static final int MAX_QUEUED_TASKS_PER_THREAD = Schedulers.DEFAULT_BOUNDED_ELASTIC_QUEUESIZE;
 
+    private static final int IDLE_SECONDS = 60;
     private static final int DEFAULT_MAX_ATTEMPTS = 10;
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionListeners.class);
@@ -49,9 +51,8 @@ public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
     private final int maxAttempts;
     private final Duration joinTimeout;
 
-    /** Its threads keep an application alive that has only listeners. */
-    private final Scheduler workers =
-            Schedulers.newBoundedElastic(MAX_THREADS, MAX_QUEUED_TASKS_PER_THREAD, "corrosion-listener");
+    private final Scheduler workers = Schedulers.newBoundedElastic(
+            MAX_THREADS, MAX_QUEUED_TASKS_PER_THREAD, Threads.lasting("corrosion-listener"), IDLE_SECONDS);
 
     private final List<Listener> listeners = new ArrayList<>();
     private final List<Running> running = new ArrayList<>();
@@ -169,7 +170,7 @@ public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
     private Running shared(Listener listener) {
         Scheduler thread = decisions;
         if (thread == null) {
-            thread = Schedulers.newSingle("corrosion-delivery");
+            thread = Schedulers.newSingle(Threads.lasting("corrosion-delivery"));
             decisions = thread;
         }
         ListenerSettings settings = listener.settings();

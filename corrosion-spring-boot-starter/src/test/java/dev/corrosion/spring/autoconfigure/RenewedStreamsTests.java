@@ -64,7 +64,7 @@ class RenewedStreamsTests {
     private static void renew(ConfigurableApplicationContext context) {
         AtomicBoolean restarted = new AtomicBoolean();
         context.addApplicationListener(event -> restarted.compareAndSet(false, event instanceof ContextRestartedEvent));
-        context.getBean(IdentityRenewer.class).requestRenewal();
+        context.getBean(ContextRestarter.class).requestRenewal();
         await().untilTrue(restarted);
     }
 

@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Runs a class of the tests in a process of its own, for what depends on the options of the JVM. */
-final class OwnJvm {
+public final class OwnJvm {
 
     private OwnJvm() {}
 
     /** Requires that the main method returns. It gets the directory as its argument. */
-    static void run(Class<?> main, Path directory, String... options) throws IOException, InterruptedException {
+    public static void run(Class<?> main, Path directory, String... options) throws IOException, InterruptedException {
         List<String> command = TestJvm.command("-XX:+ExitOnOutOfMemoryError");
         command.addAll(List.of(options));
         command.addAll(List.of(main.getName(), directory.toString()));

@@ -102,7 +102,7 @@ final class AgentConnection implements AutoCloseable {
                     used.getInputStream(),
                     used.getOutputStream());
             return new AgentConnection(agent, socket, used, client, options.name());
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             socket.close();
             throw e;
         }

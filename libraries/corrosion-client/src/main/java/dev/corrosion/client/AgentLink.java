@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.internal.BackOff;
+import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.NoAgentException;
 import dev.corrosion.internal.Threads;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +38,11 @@ final class AgentLink implements AutoCloseable {
     private static final BackOff RETRY = new BackOff(Duration.ofMillis(25), Duration.ofSeconds(1));
 
     private static final Logger log = LoggerFactory.getLogger(AgentLink.class);
+
+    // Created in advance, for a full heap.
+    private static final Consumer<AgentLink> AFTER_ERROR =
+            link -> link.pause(RETRY.last().toMillis());
+    private final Consumer<AgentConnection> ending = this::disconnected;
 
     private final ClientOptions options;
     private final boolean diagnostics;
@@ -102,6 +109,17 @@ final class AgentLink implements AutoCloseable {
     }
 
     private void run() {
+        while (!isClosed()) {
+            try {
+                connectInTurn();
+            } catch (Error e) {
+                Errors.survive(e);
+                Errors.insist(AFTER_ERROR, this);
+            }
+        }
+    }
+
+    private void connectInTurn() {
         int next = 0;
         long failedRounds = 0;
         int failures = 0;
@@ -111,10 +129,12 @@ final class AgentLink implements AutoCloseable {
             try (AgentConnection connection = AgentConnection.open(agent, options, client, diagnostics)) {
                 failures = 0;
                 failedRounds = 0;
-                if (connected(connection)) {
-                    connection.receive();
-                    disconnected(connection);
-                    connection.failCalls(); // last, since they may be repeated at once
+                try {
+                    if (connected(connection)) {
+                        connection.receive();
+                    }
+                } finally {
+                    Errors.insist(ending, connection);
                 }
             } catch (IOException | RuntimeException e) {
                 failed(agent, e);
@@ -152,6 +172,7 @@ final class AgentLink implements AutoCloseable {
     }
 
     private void disconnected(AgentConnection connection) {
+        connection.close();
         boolean expected;
         synchronized (this) {
             current = null;
@@ -161,6 +182,7 @@ final class AgentLink implements AutoCloseable {
         if (!expected) {
             log.warn("Lost the connection to agent {}; connecting again", connection.agent());
         }
+        connection.failCalls(); // last, since they may be repeated at once
     }
 
     private synchronized void failed(URI agent, Exception e) {

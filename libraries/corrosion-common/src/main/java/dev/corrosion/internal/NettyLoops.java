@@ -1,5 +1,8 @@
 package dev.corrosion.internal;
 
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -8,14 +11,19 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.netty.util.concurrent.Promise;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** The event loops of the transport and of the servers. Needs Netty. */
+/** The event loops of the transport and of the servers. They outlive an {@link Error}. Needs Netty. */
 public final class NettyLoops extends MultiThreadIoEventLoopGroup {
 
     private static final long ROUND_UP_NANOS = 500_000;
+    private static final long RETRY_NANOS = 100_000_000;
 
     /** @param daemon false if the loops keep the JVM alive */
     public NettyLoops(String name, int loops, boolean daemon) {
@@ -39,13 +47,74 @@ public final class NettyLoops extends MultiThreadIoEventLoopGroup {
         return new Loop(this, thread, io, ended);
     }
 
+    /** Names who is told of the errors on one of these loops. */
+    public static void reportTo(Executor loop, Consumer<Throwable> listener) {
+        ((Loop) loop).listener = listener;
+    }
+
+    /** Returns a handler for a listening socket, which Netty closes after an {@link Error} in a read. */
+    public static ChannelHandler socketErrors() {
+        return new SocketErrors();
+    }
+
+    @ChannelHandler.Sharable
+    private static final class SocketErrors extends ChannelInboundHandlerAdapter {
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            Errors.note(cause);
+            if (cause instanceof Error && context.executor() instanceof Loop loop) {
+                Errors.survive(cause, loop.listener);
+            } else {
+                context.fireExceptionCaught(cause);
+            }
+        }
+    }
+
     private static final class Loop extends SingleThreadIoEventLoop {
 
         private final Promise<Boolean> ended;
+        private final Runnable guarded = this::runPolled;
+        private @Nullable Runnable polled;
+        private volatile @Nullable Consumer<Throwable> listener;
 
         Loop(NettyLoops group, Executor thread, IoHandlerFactory io, Promise<Boolean> ended) {
             super(group, thread, io);
             this.ended = ended;
+        }
+
+        /** Netty ends a loop for good when a failure escapes, as when there is no memory to log another one. */
+        @Override
+        protected void run() {
+            while (true) {
+                try {
+                    super.run();
+                    return;
+                } catch (Throwable e) {
+                    Errors.survive(e, listener);
+                    if (isShuttingDown()) {
+                        return;
+                    }
+                    LockSupport.parkNanos(RETRY_NANOS);
+                }
+            }
+        }
+
+        /** Netty would only log the failure of a task. It runs each task before it polls the next. */
+        @Override
+        protected @Nullable Runnable pollTask() {
+            polled = super.pollTask();
+            return polled == null ? null : guarded;
+        }
+
+        private void runPolled() {
+            Runnable task = Objects.requireNonNull(polled);
+            polled = null;
+            try {
+                task.run();
+            } catch (Error e) {
+                Errors.survive(e, listener);
+            }
         }
 
         /** Netty's own future notifies the group on a global thread, which then keeps the JVM alive for a second. */

@@ -5,6 +5,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -76,4 +77,14 @@ public interface NodeInternals {
      *     configuration names the actor ID
      */
     default void whenRenewalIsDue(Runnable reopen) {}
+
+    /** Returns the failure of a thread after which the node must be closed and opened again. Does not block. */
+    default Optional<Throwable> threadFailure() {
+        return Optional.empty();
+    }
+
+    /** Returns whether the disk is full or has failed. The node still answers queries then, and might not open again. */
+    default boolean hasDiskFailure() {
+        return false;
+    }
 }

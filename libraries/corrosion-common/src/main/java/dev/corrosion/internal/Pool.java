@@ -1,7 +1,7 @@
 package dev.corrosion.internal;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.AbstractExecutorService;
@@ -13,8 +13,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -29,8 +27,6 @@ public final class Pool extends AbstractExecutorService {
     public static final String IDLE = "corrosion-idle";
 
     static final long IDLE_SECONDS = 3;
-
-    private static final Logger log = LoggerFactory.getLogger(Pool.class);
 
     /** A {@link SynchronousQueue} that is not fair serves the thread that has waited least. */
     private static final Executor SUPPLY = new ThreadPoolExecutor(
@@ -47,8 +43,10 @@ public final class Pool extends AbstractExecutorService {
     private final CountDownLatch terminated = new CountDownLatch(1);
 
     // Guarded by this.
-    private final Queue<Runnable> waiting = new ArrayDeque<>(1);
-    private final List<Thread> running = new ArrayList<>(1);
+    @SuppressWarnings("JdkObsolete") // an ArrayDeque loses its elements if it has no memory to grow
+    private final Queue<Runnable> waiting = new LinkedList<>();
+
+    private final ArrayList<Thread> running = new ArrayList<>(1);
     private final @Nullable BlockedThreads blocked;
     private int borrowed;
     private boolean looking;
@@ -62,7 +60,7 @@ public final class Pool extends AbstractExecutorService {
         this(name, threads, queued, failure -> {});
     }
 
-    /** @param onFailure is told what a task has thrown, after it is logged; must not throw */
+    /** @param onFailure is told what a task has thrown, after it is logged */
     public Pool(String name, int threads, int queued, Consumer<Throwable> onFailure) {
         this(SUPPLY, name, threads, queued, onFailure);
     }
@@ -137,14 +135,26 @@ public final class Pool extends AbstractExecutorService {
             if (shutdown || waiting.size() + running.size() >= maxTasks) {
                 throw new RejectedExecutionException(name + (shutdown ? " is shut down" : " has too many tasks"));
             }
+
             waiting.add(task);
-            if (borrowed >= allowed()) {
-                lookLater(Thread.currentThread().getContextClassLoader());
+            if (borrowed >= allowed() && (blocked == null || looking)) {
                 return;
             }
-            borrowed++;
         }
-        borrow(Thread.currentThread().getContextClassLoader());
+        try {
+            borrow(Thread.currentThread().getContextClassLoader());
+        } catch (OutOfMemoryError e) {
+            Errors.note(e);
+            withdraw(task, e);
+        }
+    }
+
+    /** Tells the caller that its task will not run, unless a thread has taken it. */
+    private synchronized void withdraw(Runnable task, OutOfMemoryError cause) {
+        if (waiting.remove(task)) {
+            signalEnd();
+            throw cause;
+        }
     }
 
     private int allowed() {
@@ -152,39 +162,48 @@ public final class Pool extends AbstractExecutorService {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
-    private void lookLater(@Nullable ClassLoader loader) {
-        BlockedThreads watched = blocked;
-        if (watched != null && !looking) {
+    private synchronized void lookLater(@Nullable ClassLoader loader) {
+        if (!looking) {
+            PoolScheduler.later(() -> look(loader), TimeUnit.MILLISECONDS.toNanos(BlockedThreads.LOOK_MILLIS));
             looking = true;
-            PoolScheduler.TIMER.schedule(
-                    () -> look(watched, loader), BlockedThreads.LOOK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    /** Replaces the threads that are blocked, as long as tasks wait. */
-    private void look(BlockedThreads watched, @Nullable ClassLoader loader) {
+    /** Replaces the threads that are blocked or were refused, as long as tasks wait. */
+    private void look(@Nullable ClassLoader loader) {
         int more;
         synchronized (this) {
             looking = false;
-            if (waiting.isEmpty()) {
-                return;
+            if (blocked != null && !waiting.isEmpty()) {
+                blocked.lookAt(running);
+                lookLater(loader);
             }
-            watched.lookAt(running);
-            more = Math.max(0, Math.min(waiting.size(), allowed() - borrowed));
-            borrowed += more;
-            lookLater(loader);
+            more = Math.min(waiting.size(), allowed() - borrowed);
         }
         for (int i = 0; i < more; i++) {
             borrow(loader);
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a failure is handled here again
     private void borrow(@Nullable ClassLoader loader) {
+        synchronized (this) {
+            if (borrowed >= allowed()) {
+                if (blocked != null) {
+                    lookLater(loader);
+                }
+                return;
+            }
+            running.ensureCapacity(borrowed + 1); // so that taking a task needs no memory
+            borrowed++;
+        }
         try {
             supply.execute(() -> work(loader));
-        } catch (OutOfMemoryError e) { // the system refuses another thread
-            PoolScheduler.TIMER.schedule(() -> borrow(loader), 100, TimeUnit.MILLISECONDS);
+        } catch (OutOfMemoryError e) { // the heap is full, or the system refuses another thread
+            synchronized (this) {
+                borrowed--;
+                signalEnd();
+            }
+            lookLater(loader);
         }
     }
 
@@ -197,12 +216,17 @@ public final class Pool extends AbstractExecutorService {
             try {
                 task.run();
             } catch (Throwable e) { // the other tasks must run, whatever it is
-                log.error("A task of {} has failed", name, e);
-                onFailure.accept(e);
+                Errors.survive(e, onFailure);
             }
         }
         thread.setContextClassLoader(null);
         thread.setName(formerName);
+    }
+
+    private void signalEnd() {
+        if (shutdown && borrowed == 0 && waiting.isEmpty()) {
+            terminated.countDown();
+        }
     }
 
     private synchronized @Nullable Runnable next(Thread thread) {
@@ -214,10 +238,12 @@ public final class Pool extends AbstractExecutorService {
         Runnable task = borrowed > allowed() ? null : waiting.poll();
         if (task != null) {
             running.add(thread);
-        } else if (--borrowed == 0 && shutdown) {
-            terminated.countDown();
-        } else if (!waiting.isEmpty()) {
-            lookLater(thread.getContextClassLoader());
+        } else {
+            borrowed--;
+            signalEnd();
+            if (!waiting.isEmpty()) {
+                lookLater(thread.getContextClassLoader());
+            }
         }
         return task;
     }
@@ -225,17 +251,15 @@ public final class Pool extends AbstractExecutorService {
     @Override
     public synchronized void shutdown() {
         shutdown = true;
-        if (borrowed == 0) {
-            terminated.countDown();
-        }
+        signalEnd();
     }
 
     /** Does not interrupt the caller, so a task may shut its own pool down. */
     @Override
     public synchronized List<Runnable> shutdownNow() {
-        shutdown();
         List<Runnable> dropped = List.copyOf(waiting);
         waiting.clear();
+        shutdown();
         for (Thread thread : running) {
             if (!thread.equals(Thread.currentThread())) {
                 thread.interrupt();

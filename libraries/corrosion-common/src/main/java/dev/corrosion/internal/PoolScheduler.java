@@ -5,6 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -18,9 +19,13 @@ import reactor.core.scheduler.Schedulers;
  */
 final class PoolScheduler implements Scheduler, Scheduler.Worker {
 
+    // Created in advance, for a full heap.
+    private static final Consumer<Runnable> RUN = Runnable::run;
+    private static final Consumer<Task> REPEAT = Task::repeat;
+    private static final Consumer<ScheduledThreadPoolExecutor> REVIVE = ScheduledThreadPoolExecutor::prestartCoreThread;
+
     /** Only hands tasks to their pools, so none of them can delay another. Its thread ends when nothing is scheduled. */
-    static final ScheduledThreadPoolExecutor TIMER =
-            new ScheduledThreadPoolExecutor(1, Threads.shared("corrosion-timer"));
+    static final ScheduledThreadPoolExecutor TIMER = new ScheduledThreadPoolExecutor(1, PoolScheduler::timerThread);
 
     static {
         TIMER.setRemoveOnCancelPolicy(true);
@@ -33,6 +38,23 @@ final class PoolScheduler implements Scheduler, Scheduler.Worker {
 
     PoolScheduler(Pool pool) {
         this.pool = pool;
+    }
+
+    /** Even waiting needs memory. The executor then loses its thread, and has no memory for another. */
+    private static Thread timerThread(Runnable work) {
+        return Threads.shared("corrosion-timer").newThread(() -> {
+            try {
+                work.run();
+            } catch (Throwable e) {
+                Errors.survive(e);
+                Errors.insist(REVIVE, TIMER);
+            }
+        });
+    }
+
+    /** Runs a step on the timer, and repeats it while memory runs out. */
+    static Future<?> later(Runnable step, long nanos) {
+        return TIMER.schedule(() -> Errors.insist(RUN, step), nanos, TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -90,6 +112,9 @@ final class PoolScheduler implements Scheduler, Scheduler.Worker {
 
         private @Nullable Future<?> timer;
 
+        /** Number of the timer that counts. One whose scheduling has failed may fire nevertheless. */
+        private volatile long turn;
+
         Task(Runnable action, @Nullable LongSupplier pause) {
             this.action = action;
             this.pause = pause;
@@ -97,7 +122,15 @@ final class PoolScheduler implements Scheduler, Scheduler.Worker {
 
         synchronized void runIn(long nanos) {
             if (action != null && nanos > 0) {
-                timer = TIMER.schedule(() -> pool.execute(this), nanos, TimeUnit.NANOSECONDS);
+                long own = turn + 1;
+                turn = own;
+                timer = later(
+                        () -> {
+                            if (own == turn) {
+                                pool.execute(this);
+                            }
+                        },
+                        nanos);
             } else if (action != null) {
                 pool.execute(this);
             }
@@ -112,11 +145,15 @@ final class PoolScheduler implements Scheduler, Scheduler.Worker {
                     current.run();
                 }
             } finally {
-                if (pause == null || pool.isShutdown()) {
-                    dispose();
-                } else {
-                    runIn(pause.getAsLong());
-                }
+                Errors.insist(REPEAT, this);
+            }
+        }
+
+        private void repeat() {
+            if (pause == null || pool.isShutdown()) {
+                dispose();
+            } else {
+                runIn(pause.getAsLong());
             }
         }
 

@@ -5,10 +5,18 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Creates daemon threads, which do not keep an application from ending, and waits for threads. */
+/** Creates threads, and waits for them. Only the {@link #lasting} ones keep an application from ending. */
 public final class Threads {
+
+    /** Reactor tells it of failed tasks, too. */
+    private static final Thread.UncaughtExceptionHandler HANDLER = (thread, e) -> Errors.survive(e);
+
+    static {
+        Errors.prepare();
+    }
 
     private Threads() {}
 
@@ -16,11 +24,23 @@ public final class Threads {
     public static Thread daemon(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler(HANDLER);
         return thread;
     }
 
     public static ThreadFactory named(String name) {
         return task -> daemon(name, task);
+    }
+
+    /** Returns a factory of threads that keep the JVM alive. */
+    public static ThreadFactory lasting(String name) {
+        AtomicInteger count = new AtomicInteger();
+        return task -> {
+            Thread thread = new Thread(task, name + "-" + count.incrementAndGet());
+            thread.setDaemon(false);
+            thread.setUncaughtExceptionHandler(HANDLER);
+            return thread;
+        };
     }
 
     /** Returns a factory of threads that serve the whole process, and so inherit nothing from the one that starts them. */
@@ -29,6 +49,7 @@ public final class Threads {
             Thread thread = new Thread(null, task, name, 0, /* inheritThreadLocals= */ false);
             thread.setDaemon(true);
             thread.setContextClassLoader(null);
+            thread.setUncaughtExceptionHandler(HANDLER);
             return thread;
         };
     }

@@ -16,6 +16,26 @@ class NettyLoopsTest {
     private static final int TIMERS = 50;
 
     @Test
+    void loopOutlivesAnError() throws Exception {
+        AtomicInteger turns = new AtomicInteger();
+        SelectStrategy failing = (select, hasTasks) -> {
+            if (turns.incrementAndGet() == 1) {
+                throw new OutOfMemoryError("simulated");
+            }
+            return DefaultSelectStrategyFactory.INSTANCE.newSelectStrategy().calculateStrategy(select, hasTasks);
+        };
+        var group = new NettyLoops(
+                1,
+                new DefaultThreadFactory("failing", true),
+                NioIoHandler.newFactory(SelectorProvider.provider(), () -> failing));
+        try {
+            assertThat(group.submit(group::isShuttingDown).get()).isFalse();
+        } finally {
+            group.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+        }
+    }
+
+    @Test
     void loopSleepsUntilItsTimerIsDue() throws Exception {
         AtomicInteger turns = new AtomicInteger();
         SelectStrategy counting = (select, hasTasks) -> {

@@ -82,6 +82,39 @@ class PoolTest {
     }
 
     @Test
+    void goesOnIfTheReportOfAFailureFails() {
+        Pool pool = new Pool(borrowed::add, "test", 1, 1, failure -> {
+            throw new OutOfMemoryError("in the report");
+        });
+        AtomicInteger done = new AtomicInteger();
+        pool.execute(() -> {
+            throw new OutOfMemoryError("in the task");
+        });
+        pool.execute(done::incrementAndGet);
+
+        Threads.awaitEnd(started(borrowed.get(0)));
+
+        assertThat(done).hasValue(1);
+    }
+
+    @Test
+    void periodicTaskGoesOnIfThereIsNoMemoryForItsTimer() throws Exception {
+        CountDownLatch runs = new CountDownLatch(2);
+        AtomicInteger attempts = new AtomicInteger();
+        PoolScheduler scheduler = new PoolScheduler(new Pool("test", 1, 1));
+
+        scheduler.schedule(runs::countDown, 0, () -> {
+            if (attempts.incrementAndGet() == 1) {
+                throw new OutOfMemoryError("simulated");
+            }
+            return 1_000_000;
+        });
+
+        assertThat(runs.await(2, MINUTES)).isTrue();
+        scheduler.dispose();
+    }
+
+    @Test
     void taskMayShutItsPoolDown() throws Exception {
         Pool pool = new Pool("test", 1, 0);
 

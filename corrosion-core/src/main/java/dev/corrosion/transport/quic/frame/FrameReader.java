@@ -1,5 +1,6 @@
 package dev.corrosion.transport.quic.frame;
 
+import dev.corrosion.internal.Errors;
 import dev.corrosion.transport.quic.socket.EventLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -90,6 +91,7 @@ public final class FrameReader extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Errors.note(cause);
         abort(cause);
     }
 

@@ -75,6 +75,10 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
     /** The last node that was closed for a new actor ID. Weak, since it has the results of its subscriptions. */
     private volatile WeakReference<@Nullable Corrosion> renewed = new WeakReference<>(null);
 
+    /** Why there is no working node, if the node cannot tell that itself. */
+    private volatile @Nullable Throwable failure;
+
+    private volatile boolean leftOpen;
     private @Nullable Runnable reopen;
     private boolean closed;
 
@@ -127,6 +131,8 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
             }
             handOverTime.reset();
             node = opened;
+            failure = null;
+            leftOpen = false;
             passOnRenewal();
             operations.opened(opened.operations());
             nodes.tryEmitNext(Optional.of(opened)).orThrow();
@@ -140,9 +146,29 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
         passOnRenewal();
     }
 
-    /** Announces that the next stop is for a new actor ID, which the application does not expect. */
+    /** Announces that the next stop is for a new actor ID or after an error, which the application does not expect. */
     public void beforeRenewal() {
         renewed = new WeakReference<>(node);
+    }
+
+    /** Records a failure that health shows until another node has been opened. */
+    public void failed(Throwable cause) {
+        failure = cause;
+    }
+
+    /** Returns whether closing the last node has not succeeded, so that it may still hold its file and its port. */
+    public boolean isLeftOpen() {
+        return leftOpen;
+    }
+
+    @Override
+    public Optional<Throwable> threadFailure() {
+        return Optional.ofNullable(failure).or(NodeInternals.of(node)::threadFailure);
+    }
+
+    @Override
+    public boolean hasDiskFailure() {
+        return NodeInternals.of(node).hasDiskFailure();
     }
 
     private void passOnRenewal() {
@@ -202,7 +228,10 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
             node = null;
             nodes.tryEmitNext(Optional.empty()).orThrow();
             NodeInternals.of(open).limitHandOver(handOverTime.left());
+
+            leftOpen = true;
             open.close();
+            leftOpen = false;
         }
     }
 
@@ -228,7 +257,7 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
             Corrosion open = current();
             return ofOne.apply(open)
                     .concatWith(Mono.defer(() -> open.equals(renewed.get())
-                            ? Mono.error(new SubscriptionLostException("the node takes a new actor ID: subscribe again"
+                            ? Mono.error(new SubscriptionLostException("the node is opened again: subscribe again"
                                     + " without a position, or use CorrosionTemplate, whose streams go on"))
                             : Mono.empty()));
         });

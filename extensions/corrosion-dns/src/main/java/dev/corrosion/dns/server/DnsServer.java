@@ -71,6 +71,7 @@ public final class DnsServer implements AutoCloseable {
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
+                .handler(NettyLoops.socketErrors())
                 .childHandler(new TcpConnections(options, responder, forwarder));
         Bootstrap udp = new Bootstrap()
                 .group(eventLoop)

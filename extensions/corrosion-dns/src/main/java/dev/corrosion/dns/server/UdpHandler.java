@@ -3,6 +3,7 @@ package dev.corrosion.dns.server;
 import dev.corrosion.dns.message.Query;
 import dev.corrosion.dns.message.QueryReader;
 import dev.corrosion.dns.server.Responder.Limits;
+import dev.corrosion.internal.Errors;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -64,6 +65,7 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, @Nullable Throwable cause) {
+        Errors.note(cause);
         log.debug("A DNS packet could not be received or sent", cause);
     }
 }

@@ -70,6 +70,7 @@ public final class HttpServer implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .handler(NettyLoops.socketErrors())
                 .childHandler(connections)
                 .bind(new InetSocketAddress(address, options.port()))
                 .awaitUninterruptibly();

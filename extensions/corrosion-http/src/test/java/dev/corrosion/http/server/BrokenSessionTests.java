@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
@@ -81,6 +82,25 @@ class BrokenSessionTests {
             assertThat(rows).isEqualTo(expected);
         }
         assertThat(relay.cuts).hasValue(10);
+    }
+
+    @Test
+    void connectsAgainAfterAnErrorOnItsThread() {
+        AtomicBoolean thrown = new AtomicBoolean();
+        ClientOptions options = ClientOptions.of(
+                        List.of("https://127.0.0.1:" + agent.port(), "127.0.0.1:" + agent.port()))
+                .withTimeouts(Duration.ofMinutes(2), Duration.ofMinutes(2))
+                .withTls(() -> {
+                    if (!thrown.getAndSet(true)) {
+                        throw new InternalError("simulated");
+                    }
+                    throw new IllegalStateException("the next agent needs no TLS");
+                });
+
+        try (CorrosionClient second = CorrosionClient.connect(options)) {
+            assertThat(thrown).isTrue();
+            assertThat(second.query(ALL)).isEmpty();
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.corrosion.postgres.server;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.Quietly;
 import dev.corrosion.internal.access.Token;
 import dev.corrosion.postgres.catalog.Catalog;
@@ -116,6 +117,8 @@ public final class PostgresServer implements AutoCloseable {
                     log.warn("Failed to accept a PostgreSQL connection: {}", e.toString());
                     LockSupport.parkNanos(RETRY_NANOS); // the process may have no more file handles
                 }
+            } catch (Error e) {
+                Errors.survive(e);
             }
         }
     }

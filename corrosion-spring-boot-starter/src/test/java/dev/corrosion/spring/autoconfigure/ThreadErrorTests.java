@@ -1,0 +1,202 @@
+package dev.corrosion.spring.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.Threads;
+import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.spring.CorrosionSchema;
+import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.LiveStreams;
+import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
+import dev.corrosion.spring.streams.OwnJvm;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.event.ContextRestartedEvent;
+import org.springframework.test.util.ReflectionTestUtils;
+
+/** Throws an {@link Error} on the threads of an application's node. */
+@Tag("medium")
+@NullUnmarked
+class ThreadErrorTests {
+
+    private final Path directory;
+    private final ApplicationContextRunner runner;
+    private final AtomicInteger restarts = new AtomicInteger();
+
+    ThreadErrorTests(@TempDir Path directory) {
+        this.directory = directory;
+        this.runner = new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(CorrosionAutoConfiguration.class))
+                .withBean(
+                        CorrosionSchema.class,
+                        () -> new CorrosionSchema("t", "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);"))
+                .withInitializer(context -> context.addApplicationListener(
+                        event -> restarts.addAndGet(event instanceof ContextRestartedEvent ? 1 : 0)))
+                .withPropertyValues("corrosion.node.data-directory=" + directory, "corrosion.cluster.port=0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"durability", "loop", "quic", "pool"})
+    void recoversFromAnyErrorOfTheNode(String thread) {
+        recovers(thread, new InternalError("simulated"));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"writer", "durability", "quic", "subscribers", "shared", "other"})
+    void recoversFromALackOfMemoryAnywhere(String thread) {
+        recovers(thread, new OutOfMemoryError("simulated"));
+    }
+
+    private void recovers(String thread, Error error) {
+        runner.run(context -> {
+            CorrosionTemplate template = context.getBean(CorrosionTemplate.class);
+            Object id = template.corrosion().actorId();
+            AtomicReference<List<Long>> rows = new AtomicReference<>();
+            template.live(Long.class, "SELECT id FROM t ORDER BY id").subscribe(rows::set);
+            template.execute("INSERT INTO t VALUES (1)").block();
+
+            executor(context, thread).execute(() -> {
+                throw error;
+            });
+
+            await().until(() -> restarts.get() == 1);
+            template.execute("INSERT INTO t VALUES (2)").block();
+            await().until(() -> List.of(1L, 2L).equals(rows.get()));
+            assertThat(template.corrosion().actorId()).isEqualTo(id);
+            assertThat(health(context)).isEqualTo(Status.UP);
+            assertThat(isBroken(context)).isFalse();
+        });
+    }
+
+    @Tag("long")
+    @Test
+    void livenessIsBrokenOnlyWhileANewProcessWouldHelp() {
+        AtomicReference<Runnable> opening = new AtomicReference<>(() -> {});
+        AtomicInteger attempts = new AtomicInteger();
+        runner.withBean(CorrosionOpener.class, () -> options -> {
+                    Runnable step = opening.get();
+                    attempts.incrementAndGet();
+                    step.run();
+                    return Corrosion.open(options);
+                })
+                .run(context -> {
+                    opening.set(() -> {
+                        throw new CorrosionException("the disk is full");
+                    });
+                    executor(context, "loop").execute(() -> {
+                        throw new InternalError("simulated");
+                    });
+                    await().until(() -> attempts.get() >= 3);
+                    assertThat(health(context)).isEqualTo(Status.DOWN);
+                    assertThat(isBroken(context)).isFalse();
+
+                    opening.set(() -> {
+                        throw new NoClassDefFoundError("simulated");
+                    });
+                    await().until(() -> isBroken(context));
+
+                    opening.set(() -> {});
+                    await().until(() -> !isBroken(context));
+                    assertThat(health(context)).isEqualTo(Status.UP);
+                });
+    }
+
+    @Tag("long")
+    @Test
+    void lostClassBreaksTheLiveness() throws Exception {
+        OwnJvm.run(LostClass.class, directory);
+    }
+
+    static final class LostClass {
+
+        private LostClass() {}
+
+        static final class Lost {
+
+            static final Object VALUE = allocate();
+
+            private Lost() {}
+
+            private static Object allocate() {
+                throw new OutOfMemoryError("simulated");
+            }
+        }
+
+        public static void main(String[] arguments) {
+            new ThreadErrorTests(Path.of(arguments[0])).runner.run(context -> {
+                for (int i = 0; i < 2; i++) {
+                    executor(context, "loop")
+                            .execute(() -> assertThat(Lost.VALUE).isNotNull());
+                }
+                await().atMost(Duration.ofMinutes(2)).until(() -> isBroken(context));
+                assertThat(health(context)).isEqualTo(Status.DOWN);
+            });
+        }
+    }
+
+    @Test
+    void callOfTheTemplateFails() {
+        Corrosion failing = (Corrosion) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Corrosion.class}, (proxy, method, arguments) -> {
+                    throw new InternalError("simulated");
+                });
+        try (CorrosionTemplate template = new CorrosionTemplate(failing, new LiveStreams())) {
+            assertThatThrownBy(() -> template.execute("DELETE FROM t").block(Duration.ofMinutes(2)))
+                    .isInstanceOf(CorrosionException.class)
+                    .hasCauseInstanceOf(InternalError.class);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the task fails
+    private static Executor executor(ApplicationContext context, String thread) {
+        NodeContext node = (NodeContext) ReflectionTestUtils.getField(
+                ReflectionTestUtils.getField(context.getBean(Corrosion.class), "node"), "context");
+        return switch (thread) {
+            case "writer" ->
+                task -> node.database().writeInternal(connection -> {
+                    task.run();
+                    return true;
+                });
+            case "durability" -> node.database()::whenDurable;
+            case "loop" -> node.loop()::execute;
+            case "quic" -> (Executor) ReflectionTestUtils.getField(node.loop(), "executor");
+            case "pool" -> node.host().newExecutor("subscriptions", 1, 1);
+            case "subscribers" -> node.host().subscribers()::schedule;
+            case "shared" -> Pool.elastic()::schedule;
+            default -> task -> Threads.daemon("corrosion-other", task).start();
+        };
+    }
+
+    private static Status health(ApplicationContext context) {
+        return new CorrosionHealthIndicator(context.getBean(Corrosion.class))
+                .health()
+                .getStatus();
+    }
+
+    private static boolean isBroken(ApplicationContext context) {
+        return context.getBean(ApplicationAvailability.class).getState(LivenessState.class) == LivenessState.BROKEN;
+    }
+}
