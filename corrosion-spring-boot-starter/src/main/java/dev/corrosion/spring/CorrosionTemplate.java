@@ -8,6 +8,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
@@ -238,7 +239,7 @@ public final class CorrosionTemplate implements AutoCloseable {
                     EventMapping<T> mapping = new EventMapping<>(mapper);
                     return corrosion
                             .subscribe(conversions.write(statement), options)
-                            .handle(mapping);
+                            .mapNotNull(EventMapping.<SubscriptionEvent, @Nullable LiveEvent<T>>repeated(mapping::map));
                 })
                 .subscribeOn(SUBSCRIBING, false);
         return liveStreams.untilStop(events);
@@ -266,7 +267,8 @@ public final class CorrosionTemplate implements AutoCloseable {
     public <T> Flux<List<T>> live(RowMapper<T> mapper, Statement statement) {
         Flux<List<T>> results = Flux.defer(() -> corrosion.live(conversions.write(statement)))
                 .subscribeOn(SUBSCRIBING, false)
-                .map(rows -> rows.stream().map(mapper::map).toList());
+                .map(EventMapping.repeated(
+                        rows -> rows.stream().map(mapper::map).toList()));
         return liveStreams.untilStop(results);
     }
 

@@ -1,5 +1,6 @@
 package dev.corrosion.spring;
 
+import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.Columns;
@@ -7,16 +8,18 @@ import dev.corrosion.SubscriptionEvent.EndOfQuery;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionOptions.Position;
+import dev.corrosion.internal.Errors;
 import java.util.UUID;
-import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.SynchronousSink;
 
 /**
  * Maps the events of one subscription to typed events. Not synchronized, because the events of a subscription are
  * delivered one after another.
  */
-final class EventMapping<T> implements BiConsumer<SubscriptionEvent, SynchronousSink<LiveEvent<T>>> {
+final class EventMapping<T> {
+
+    private static final int ATTEMPTS = 3;
 
     private final RowMapper<T> mapper;
     private UUID subscription = new UUID(0, 0);
@@ -25,23 +28,40 @@ final class EventMapping<T> implements BiConsumer<SubscriptionEvent, Synchronous
         this.mapper = mapper;
     }
 
-    @Override
-    public void accept(SubscriptionEvent event, SynchronousSink<LiveEvent<T>> sink) {
+    /** Repeats a mapping that has run out of memory, and then fails. Reactor would leave its stream without any signal. */
+    static <A, B extends @Nullable Object> Function<A, B> repeated(Function<A, B> mapping) {
+        return value -> {
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return mapping.apply(value);
+                } catch (OutOfMemoryError e) {
+                    Errors.awaitRoom(e);
+                    if (attempt == ATTEMPTS) {
+                        throw new CorrosionException("the heap has no room to map the rows of a subscription", e);
+                    }
+                }
+            }
+        };
+    }
+
+    /** Returns null for an event that only this class needs. */
+    @Nullable LiveEvent<T> map(SubscriptionEvent event) {
         if (event instanceof Columns columns) {
             subscription = columns.subscription();
         } else if (event instanceof RowSnapshot row) {
-            sink.next(new LiveEvent.Existing<>(row.rowId(), mapper.map(row.row())));
+            return new LiveEvent.Existing<>(row.rowId(), mapper.map(row.row()));
         } else if (event instanceof EndOfQuery end) {
-            sink.next(new LiveEvent.Ready<>(new Position(subscription, end.changeId()), end.versions()));
+            return new LiveEvent.Ready<>(new Position(subscription, end.changeId()), end.versions());
         } else if (event instanceof RowChange change) {
-            sink.next(new LiveEvent.Changed<>(
+            return new LiveEvent.Changed<>(
                     change(change),
                     change.rowId(),
                     new Position(subscription, change.changeId()),
                     change.actor(),
                     change.version(),
-                    change.last()));
+                    change.last());
         }
+        return null;
     }
 
     private Change<T> change(RowChange change) {

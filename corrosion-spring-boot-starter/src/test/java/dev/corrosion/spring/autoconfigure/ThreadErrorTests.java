@@ -12,6 +12,7 @@ import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.LiveStreams;
+import dev.corrosion.spring.RowMapper;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
 import dev.corrosion.spring.streams.OwnJvm;
 import java.lang.reflect.Proxy;
@@ -33,6 +34,7 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.event.ContextRestartedEvent;
 import org.springframework.test.util.ReflectionTestUtils;
 
@@ -155,6 +157,27 @@ class ThreadErrorTests {
                 assertThat(health(context)).isEqualTo(Status.DOWN);
             });
         }
+    }
+
+    @Test
+    void streamsGoOnIfTheirMappingRunsOutOfMemory() {
+        runner.run(context -> {
+            context.getBean("corrosionContextRestarter", Lifecycle.class).stop();
+            CorrosionTemplate template = context.getBean(CorrosionTemplate.class);
+            template.execute("INSERT INTO t VALUES (1)").block();
+            AtomicInteger calls = new AtomicInteger();
+            RowMapper<Long> mapper = row -> {
+                if (calls.incrementAndGet() % 2 == 1) {
+                    throw new OutOfMemoryError("simulated");
+                }
+                return row.getLong("id");
+            };
+
+            assertThat(template.live(mapper, "SELECT id FROM t").blockFirst(Duration.ofMinutes(2)))
+                    .containsExactly(1L);
+            assertThat(template.changes(mapper, "SELECT id FROM t").blockFirst(Duration.ofMinutes(2)))
+                    .isNotNull();
+        });
     }
 
     @Test
