@@ -67,6 +67,7 @@ public final class Errors {
     }
 
     /** The JVM keeps the first failure of an initializer as text in the cause, if it has the memory for that. */
+    @SuppressWarnings("StaticAssignmentOfThrowable") // it is shown, not thrown
     private static void noteClass(Throwable failure) {
         try {
             Throwable first = failure.getCause();
@@ -105,7 +106,7 @@ public final class Errors {
         survive(failure, null);
     }
 
-    /** @param listener is told of the failure, too */
+    /** Like {@link #survive(Throwable)}, and tells a listener of the failure. */
     public static void survive(Throwable failure, @Nullable Consumer<Throwable> listener) {
         awaitRoom(failure);
         try {

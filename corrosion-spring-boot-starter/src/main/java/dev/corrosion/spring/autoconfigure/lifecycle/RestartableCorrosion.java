@@ -227,8 +227,9 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
         if (open != null) {
             node = null;
             nodes.tryEmitNext(Optional.empty()).orThrow();
-            NodeInternals.of(open).limitHandOver(handOverTime.left());
-
+            // A failed node may be unable to hand over, and the next one has its disk.
+            boolean recovers = failure != null && open.equals(renewed.get());
+            NodeInternals.of(open).limitHandOver(recovers ? Duration.ZERO : handOverTime.left());
             leftOpen = true;
             open.close();
             leftOpen = false;
