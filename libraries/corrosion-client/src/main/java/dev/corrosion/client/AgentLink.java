@@ -40,8 +40,7 @@ final class AgentLink implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AgentLink.class);
 
     // Created in advance, for a full heap.
-    private static final Consumer<AgentLink> AFTER_ERROR =
-            link -> link.pause(RETRY.last().toMillis());
+    private static final Consumer<AgentLink> AFTER_ERROR = AgentLink::pauseLongest;
     private final Consumer<AgentConnection> ending = this::disconnected;
 
     private final ClientOptions options;
@@ -195,6 +194,10 @@ final class AgentLink implements AutoCloseable {
         if (isFirst && !closed) {
             log.warn("Cannot connect to agent {}, trying again: {}", agent, e.getMessage());
         }
+    }
+
+    private void pauseLongest() {
+        pause(RETRY.last().toMillis());
     }
 
     private void pause(long millis) {

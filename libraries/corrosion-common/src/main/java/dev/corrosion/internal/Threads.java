@@ -11,20 +11,22 @@ import java.util.function.Supplier;
 /** Creates threads, and waits for them. Only the {@link #lasting} ones keep an application from ending. */
 public final class Threads {
 
-    /** Reactor tells it of failed tasks, too. */
-    private static final Thread.UncaughtExceptionHandler HANDLER = (thread, e) -> Errors.survive(e);
-
     static {
         Errors.prepare();
     }
 
     private Threads() {}
 
+    /** Reactor reports failed tasks here, too. */
+    private static void uncaught(Thread thread, Throwable failure) {
+        Errors.survive(failure);
+    }
+
     /** Returns a thread that has not been started. */
     public static Thread daemon(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler(HANDLER);
+        thread.setUncaughtExceptionHandler(Threads::uncaught);
         return thread;
     }
 
@@ -38,7 +40,7 @@ public final class Threads {
         return task -> {
             Thread thread = new Thread(task, name + "-" + count.incrementAndGet());
             thread.setDaemon(false);
-            thread.setUncaughtExceptionHandler(HANDLER);
+            thread.setUncaughtExceptionHandler(Threads::uncaught);
             return thread;
         };
     }
@@ -49,7 +51,7 @@ public final class Threads {
             Thread thread = new Thread(null, task, name, 0, /* inheritThreadLocals= */ false);
             thread.setDaemon(true);
             thread.setContextClassLoader(null);
-            thread.setUncaughtExceptionHandler(HANDLER);
+            thread.setUncaughtExceptionHandler(Threads::uncaught);
             return thread;
         };
     }
