@@ -112,7 +112,11 @@ public final class HandOverSchedule {
         return !attempt.stopping && now - attempt.progressAt <= STALL;
     }
 
-    /** @param missing number of versions that the member lacks; empty if the tombstone horizons differ */
+    /**
+     * Records the answer of a member.
+     *
+     * @param missing number of versions that the member lacks; empty if the tombstone horizons differ
+     */
     public void answered(ActorId member, OptionalLong missing, HandOverReply reply) {
         Attempt attempt = Objects.requireNonNull(attempts.get(member));
         if (missing.orElse(Long.MAX_VALUE) < attempt.missing) {

@@ -133,7 +133,11 @@ public final class NodeCounters {
                 .toList();
     }
 
-    /** @param before null if the member is new */
+    /**
+     * Counts a change of the state of a member.
+     *
+     * @param before null if the member is new
+     */
     public void memberChanged(Member.@Nullable State before, Member.State after) {
         if (before == after) {
             return;

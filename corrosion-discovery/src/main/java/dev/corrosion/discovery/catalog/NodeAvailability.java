@@ -26,7 +26,11 @@ public record NodeAvailability(Map<String, Node> byId, Standing unknownNodes) {
      */
     public record Node(Standing standing, long startedAt, boolean hasLeft) {}
 
-    /** @param members without the columns host and port, no node counts as replaced */
+    /**
+     * Derives the standings from the rows of the members.
+     *
+     * @param members without the columns host and port, no node counts as replaced
+     */
     public static NodeAvailability of(List<Row> members) {
         long[] downSince = members.stream()
                 .filter(row -> "DOWN".equals(row.getString("state")))

@@ -112,7 +112,7 @@ abstract class ClientContract {
     @Needs(Capability.IPV6)
     void treatsRefusalAtIpv6AddressAlike() throws IOException {
         try (Socket reserved = new Socket()) {
-            reserved.bind(new InetSocketAddress("::1", 0));
+            reserved.bind(new InetSocketAddress(InetAddress.getAllByName("::1")[0], 0));
             caller().register(service, reserved.getLocalPort(), good.port());
             caller().moveFirst(service, "::1");
 

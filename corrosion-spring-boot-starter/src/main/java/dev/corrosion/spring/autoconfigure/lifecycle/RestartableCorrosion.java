@@ -227,8 +227,8 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
         if (open != null) {
             node = null;
             nodes.tryEmitNext(Optional.empty()).orThrow();
-            // A failed node may be unable to hand over, and the next one has its disk.
-            boolean recovers = failure != null && open.equals(renewed.get());
+            // The next node has the same disk, and a failed one may be unable to hand over.
+            boolean recovers = open.equals(renewed.get()) && !closed;
             NodeInternals.of(open).limitHandOver(recovers ? Duration.ZERO : handOverTime.left());
             leftOpen = true;
             open.close();
