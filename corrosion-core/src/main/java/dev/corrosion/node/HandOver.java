@@ -149,7 +149,7 @@ final class HandOver {
 
     private void warn(Unconfirmed result) {
         log.warn(
-                "Failed to hand over {} transaction(s) at the stop, because {}. They may be lost if {} is deleted: keep it, and start the node again with it",
+                "Failed to hand over {} transaction(s) at the stop, because {}. They may be lost if {} is deleted: keep it, and run the node with it again until a member has them",
                 result.transactions(),
                 result.failure().reason(),
                 context.database().file().toAbsolutePath().getParent());

@@ -42,9 +42,9 @@ public final class HandOverSchedule {
     /** Why no member has taken over. */
     public enum Failure {
         LAST_NODE("no other member keeps running"),
-        UNREACHABLE("no other node answers"),
+        UNREACHABLE("no other node answers or accepts this one (see earlier warnings)"),
         NOT_STORED("the members that answer do not store them (see their logs)"),
-        TIMED_OUT("the time for the shutdown is over (spring.lifecycle.timeout-per-shutdown-phase)"),
+        TIMED_OUT("the time for the shutdown is over (raise spring.lifecycle.timeout-per-shutdown-phase)"),
         COPIED("a copy of the database has the same actor ID");
 
         private final String reason;
