@@ -17,7 +17,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
 
 /**
  * Broadcasts versions along trees that every node computes from its view of the members. A version spreads in the
@@ -40,14 +39,6 @@ public final class Broadcast {
 
     private static final long FAR_RETRY_NANOS = Duration.ofMillis(500).toNanos();
 
-    /** Hops by which the tree may be behind an announcement. */
-    private static final int LAGGING_HOPS = 8;
-
-    /** A busy node can delay announcements longer than requests, since each neighbour has other announcers. */
-    private static final int ANNOUNCEMENT_SLACK = 8;
-
-    private static final long MAX_SLACK_NANOS = Duration.ofSeconds(2).toNanos();
-
     /** Heads that wait to be forwarded; further ones are left to anti-entropy. */
     private static final int MAX_HEADS = 256;
 
@@ -60,7 +51,6 @@ public final class Broadcast {
     private final ActorId self;
     private final BroadcastOptions options;
     private final AppliedVersions holdings;
-    private final LongSupplier lag;
     private final RecentVersions recent;
     private final MissingVersions missing = new MissingVersions();
     private final SendQueues outbox;
@@ -74,9 +64,7 @@ public final class Broadcast {
     private long duplicates;
     private long refused;
 
-    /** @param lag returns how long this node has recently waited for a processor, in nanoseconds */
-    public Broadcast(ActorId self, BroadcastOptions options, AppliedVersions holdings, LongSupplier lag) {
-        this.lag = lag;
+    public Broadcast(ActorId self, BroadcastOptions options, AppliedVersions holdings) {
         this.self = self;
         this.options = options;
         this.holdings = holdings;
@@ -238,14 +226,9 @@ public final class Broadcast {
     private void tell(VersionId id, List<BroadcastPeer> targets, long now) {
         for (BroadcastPeer peer : routes.announced()) {
             if (!targets.contains(peer)) {
-                digests.add(peer.address(), id, now + Math.min(ANNOUNCEMENT_SLACK * slack(), 2 * MAX_SLACK_NANOS));
+                digests.add(peer.address(), id, now);
             }
         }
-    }
-
-    /** On busy machines, versions are late and not lost. Repairing them would only make the machines busier. */
-    private long slack() {
-        return routes.isDirect() ? 0 : Math.min(LAGGING_HOPS * lag.getAsLong(), MAX_SLACK_NANOS);
     }
 
     private void announced(BroadcastEvent.Received received, Have have, long now) {
@@ -257,13 +240,7 @@ public final class Broadcast {
             long patience =
                     near ? options.patience().toNanos() : options.farPatience().toNanos();
 
-            missing.announced(
-                    id,
-                    received.address(),
-                    !near,
-                    patience + slack() / 2,
-                    (near ? RETRY_NANOS : FAR_RETRY_NANOS) + slack(),
-                    now);
+            missing.announced(id, received.address(), !near, patience, near ? RETRY_NANOS : FAR_RETRY_NANOS, now);
         }
         missing.ask(outbox, now);
     }

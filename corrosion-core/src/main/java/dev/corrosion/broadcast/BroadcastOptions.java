@@ -1,5 +1,6 @@
 package dev.corrosion.broadcast;
 
+import dev.corrosion.MembershipOptions;
 import java.time.Duration;
 
 /**
@@ -32,7 +33,7 @@ public record BroadcastOptions(
         long recentBytes) {
 
     public static final BroadcastOptions DEFAULT = new BroadcastOptions(
-            16,
+            MembershipOptions.SMALL,
             2,
             Duration.ofMillis(20),
             Duration.ofMillis(10),

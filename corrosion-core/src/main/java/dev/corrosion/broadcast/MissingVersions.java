@@ -1,6 +1,7 @@
 package dev.corrosion.broadcast;
 
 import dev.corrosion.protocol.broadcast.VersionId;
+import dev.corrosion.protocol.membership.Rings;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,9 +21,10 @@ final class MissingVersions {
 
     static final int MAX_ATTEMPTS = 4;
 
-    private static final int MAX_ANNOUNCERS = 3;
+    /** All neighbours on the rings, since most of them may be on a failing network. */
+    private static final int MAX_ANNOUNCERS = 2 * Rings.COUNT;
 
-    /** How long a version is then left to anti-entropy, even if it is announced again. */
+    /** How long a version is then left to anti-entropy, unless a further peer announces it. */
     private static final long GIVEN_UP_NANOS = Duration.ofSeconds(5).toNanos();
 
     /** No time. */
@@ -34,6 +36,10 @@ final class MissingVersions {
         private final List<Announcer> announcers = new ArrayList<>(1);
         private long due = NEVER;
         private int attempts;
+
+        boolean isGivenUp() {
+            return attempts >= Math.max(MAX_ATTEMPTS, announcers.size());
+        }
     }
 
     private final Map<VersionId, Entry> entries = new LinkedHashMap<>();
@@ -55,13 +61,18 @@ final class MissingVersions {
             entry = new Entry();
             entries.put(id, entry);
         }
-        if (entry.attempts < MAX_ATTEMPTS && entry.announcers.stream().allMatch(Announcer::far) && !far) {
+        if (entry.announcers.stream().allMatch(Announcer::far) && !far) {
             // A peer in this region answers before a peer in another region, even if that one has been asked.
             entry.announcers.clear();
             entry.attempts = 0;
         }
         if (entry.announcers.size() < MAX_ANNOUNCERS
                 && entry.announcers.stream().noneMatch(known -> known.address().equals(by) || (far && !known.far()))) {
+            if (entry.attempts >= entry.announcers.size()) { // the others have been asked in vain, so this one is next
+                entry.attempts = entry.announcers.size();
+                entry.due = Math.min(entry.due, now + (entry.attempts == 0 ? patience : retry));
+                wake = Math.min(wake, entry.due);
+            }
             entry.announcers.add(new Announcer(by, far, retry));
         }
         if (entry.attempts == 0) {
@@ -87,14 +98,14 @@ final class MissingVersions {
             Map.Entry<VersionId, Entry> next = all.next();
             Entry entry = next.getValue();
             if (entry.due <= now) {
-                if (entry.attempts == MAX_ATTEMPTS) {
+                if (entry.isGivenUp()) {
                     all.remove();
                     continue;
                 }
                 Announcer asked = entry.announcers.get(entry.attempts % entry.announcers.size());
                 outbox.want(asked.address(), next.getKey());
                 entry.attempts++;
-                entry.due = now + pause(entry.attempts, asked.retryNanos());
+                entry.due = now + pause(entry, asked.retryNanos());
             }
             wake = Math.min(wake, entry.due);
         }
@@ -103,10 +114,9 @@ final class MissingVersions {
     /**
      * Returns the pause after a request. The second request follows at once, since single messages are lost now and
      * then; the pauses then grow, because slow answers are more likely, and further requests would slow them down more.
-     * Announcements after the last attempt are ignored.
      */
-    private static long pause(int attempts, long retry) {
-        return attempts == MAX_ATTEMPTS ? GIVEN_UP_NANOS : retry << Math.max(0, attempts - 2);
+    private static long pause(Entry entry, long retry) {
+        return entry.isGivenUp() ? GIVEN_UP_NANOS : retry << Math.max(0, entry.attempts - 2);
     }
 
     long wake() {

@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -57,7 +56,8 @@ public final class Routes {
 
         // The successors in the whole cluster form one cycle, so a version reaches a region whose bridges have all
         // failed.
-        announced = others(Stream.of(next(0), next(1), next(2), successor(regions)));
+        announced = others(
+                Stream.concat(Arrays.stream(adjacent).mapToObj(region.members()::get), Stream.of(successor(regions))));
     }
 
     private void addBridge(Region other, int count) {
@@ -65,10 +65,6 @@ public final class Routes {
         if (rank >= 0) {
             remote.add(other.gateways(region, count).get(rank));
         }
-    }
-
-    private BroadcastPeer next(int ring) {
-        return region.members().get(region.rings().next(index, ring, 1));
     }
 
     private BroadcastPeer successor(Collection<Region> regions) {
@@ -87,9 +83,7 @@ public final class Routes {
 
     /** Returns all peers to which this member may send without being asked. */
     public List<BroadcastPeer> peers() {
-        return others(
-                Stream.of(Arrays.stream(adjacent).mapToObj(region.members()::get), remote.stream(), announced.stream())
-                        .flatMap(Function.identity()));
+        return others(Stream.concat(announced.stream(), remote.stream()));
     }
 
     /** Returns whether origins send to all members directly. */

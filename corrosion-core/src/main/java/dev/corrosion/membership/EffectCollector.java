@@ -12,29 +12,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the effects of one event, and adds gossip to every outgoing packet. */
+/** Collects the effects of one event, and schedules the rounds of rumors. */
 final class EffectCollector {
 
     private final SwimConfig config;
-    private final Lifeguard lifeguard;
     private final LocalMember self;
     private final MemberTable members;
     private final Neighbours neighbours;
     private final RumorFlood flood;
-    private final GossipQueue news = new GossipQueue();
     private List<SwimEffect> effects = new ArrayList<>();
-    private boolean gossiping;
     private SwimTimer.@Nullable FloodRound nextRound;
 
     EffectCollector(
-            SwimConfig config,
-            Lifeguard lifeguard,
-            LocalMember self,
-            MemberTable members,
-            Neighbours neighbours,
-            LocalHealth health) {
+            SwimConfig config, LocalMember self, MemberTable members, Neighbours neighbours, LocalHealth health) {
         this.config = config;
-        this.lifeguard = lifeguard;
         this.self = self;
         this.members = members;
         this.neighbours = neighbours;
@@ -43,7 +34,8 @@ final class EffectCollector {
 
     /** Returns and clears the collected effects, in order. */
     List<SwimEffect> drain(long now) {
-        gossipSoon();
+        // A new neighbour may not have heard of this node yet.
+        neighbours.added().forEach(neighbour -> send(neighbour, new SwimPacket.Gossip()));
         floodSoon(now);
         if (effects.isEmpty()) {
             return List.of();
@@ -74,14 +66,9 @@ final class EffectCollector {
         tell(rumor, true);
     }
 
-    /** @param urgent false if the update may wait for others in a large cluster */
+    /** @param urgent false if the update may wait for others */
     void tell(Rumor rumor, boolean urgent) {
-        if (members.isLarge()) {
-            news.remove(rumor.member().id());
-            flood.add(rumor, urgent);
-        } else {
-            news.add(rumor);
-        }
+        flood.add(rumor, urgent);
     }
 
     /** Records that a member has sent a rumor, and so does not need it. */
@@ -126,7 +113,7 @@ final class EffectCollector {
         }
     }
 
-    /** Sends the waiting rumors of a large cluster. */
+    /** Sends the waiting rumors. */
     void flood(long now) {
         flood.send(this::isCurrent, room() - SwimCodec.SOFTWARE_BYTES, this::sendRumors, now);
     }
@@ -151,56 +138,14 @@ final class EffectCollector {
         return config.maxPacketBytes() - SwimCodec.MAX_PACKET_OVERHEAD - self.bytes();
     }
 
-    /** Removes a member from the gossip, because it is no longer known. */
-    void forget(MemberRecord member) {
-        news.remove(member.id());
-        effects.add(new SwimEffect.MemberForgotten(member));
-    }
-
-    /** Sends gossip without another reason to send a packet. */
-    void gossip() {
-        gossiping = false;
-        if (!news.isEmpty()) {
-            neighbours
-                    .choose(config.options().gossipFanout(), false)
-                    .forEach(member -> send(member, new SwimPacket.Gossip()));
-        }
-    }
-
-    /** Creates a packet with as much gossip as fits. If the receiver should refute its own state, that comes first. */
+    /** Creates a packet. It tells the receiver its own state if the receiver should refute that. */
     SwimPacket packet(@Nullable MemberRecord to, SwimPacket.Body body) {
         MemberRecord held = to == null ? null : members.get(to.id());
-        if (news.isEmpty() && (held == null || !shouldObject(held, to))) {
-            return new SwimPacket(self.record(), body, List.of());
-        }
-        List<Rumor> rumors = new ArrayList<>();
-        int room = room();
-        if (held != null && shouldObject(held, to)) {
-            Rumor objectionable = new Rumor(held);
-            rumors.add(objectionable);
-            room -= SwimCodec.size(objectionable);
-        }
-        news.take(room, config.transmissions(members.clusterSize()), rumors);
-        return new SwimPacket(self.record(), body, rumors);
-    }
-
-    private boolean shouldObject(MemberRecord held, @Nullable MemberRecord to) {
-        return switch (held.state()) {
-            case ALIVE -> to != null && held.supersedes(to);
-            case SUSPECT -> lifeguard.isOn();
-            case DOWN, LEFT -> true;
-        };
-    }
-
-    private void gossipSoon() {
-        if (!gossiping
-                && !news.isEmpty()
-                && members.clusterSize() > 1
-                && self.record().state() != Member.State.LEFT) {
-            gossiping = true;
-            timer(
-                    new SwimTimer.GossipPeriod(),
-                    config.options().gossipInterval().toNanos());
-        }
+        return new SwimPacket(
+                self.record(),
+                body,
+                to != null && held != null && (held.state() != Member.State.ALIVE || held.supersedes(to))
+                        ? List.of(new Rumor(held))
+                        : List.of());
     }
 }

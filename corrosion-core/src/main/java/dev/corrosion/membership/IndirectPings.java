@@ -18,24 +18,18 @@ final class IndirectPings {
     /** Time of the nack, in percent of the probe timeout. */
     private static final int NACK_PERCENT = 80;
 
-    /** An ack is forwarded up to this multiple of the probe timeout. */
-    private static final int LAST_TIMES = 3;
-
     private static final class Relay {
         private final MemberRecord asker;
         private final PingRequest request;
-        private final long timeout;
         private boolean late;
 
-        Relay(MemberRecord asker, PingRequest request, long timeout) {
+        Relay(MemberRecord asker, PingRequest request) {
             this.asker = asker;
             this.request = request;
-            this.timeout = timeout;
         }
     }
 
     private final SwimConfig config;
-    private final Lifeguard lifeguard;
     private final MemberTable members;
     private final RoundTrips roundTrips;
     private final EffectCollector outbox;
@@ -44,14 +38,8 @@ final class IndirectPings {
 
     /** @param firstNumber number of the first ping; numbers count down, so that they differ from those of probes */
     IndirectPings(
-            SwimConfig config,
-            Lifeguard lifeguard,
-            MemberTable members,
-            RoundTrips roundTrips,
-            EffectCollector outbox,
-            long firstNumber) {
+            SwimConfig config, MemberTable members, RoundTrips roundTrips, EffectCollector outbox, long firstNumber) {
         this.config = config;
-        this.lifeguard = lifeguard;
         this.members = members;
         this.roundTrips = roundTrips;
         this.outbox = outbox;
@@ -64,7 +52,7 @@ final class IndirectPings {
         }
         long timeout = config.probeTimeoutNanos(roundTrips.nanosTo(request.address()));
         long number = --numbers;
-        open.put(number, new Relay(asker, request, timeout));
+        open.put(number, new Relay(asker, request));
         Ping ping = new Ping(number, request.target());
         MemberRecord target = members.get(request.target());
         if (target != null && target.address().equals(request.address())) {
@@ -93,10 +81,10 @@ final class IndirectPings {
             return;
         }
         relay.late = true;
-        if (lifeguard.isOn()) {
-            outbox.send(relay.asker, new Nack(relay.request.probe(), relay.request.target()));
-        }
-        outbox.timer(timer, LAST_TIMES * relay.timeout);
+
+        outbox.send(relay.asker, new Nack(relay.request.probe(), relay.request.target()));
+
+        outbox.timer(timer, config.options().maxProbeTimeout().toNanos());
     }
 
     private static boolean isSubject(Relay relay, ActorId subject) {

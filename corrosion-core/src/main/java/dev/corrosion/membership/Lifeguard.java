@@ -1,6 +1,6 @@
 package dev.corrosion.membership;
 
-/** Whether the Lifeguard extensions of SWIM are active. Disabled only to measure their effect. */
+/** Whether local health and recent refutations make a node more patient. Disabled only to measure their effect. */
 enum Lifeguard {
     ON,
     OFF;

@@ -1,88 +1,61 @@
 package dev.corrosion.membership;
 
+import dev.corrosion.MembershipOptions;
 import java.time.Duration;
 
 /**
- * Health of this node: the local health multiplier of Lifeguard, and whether the process was recently paused. A node in
- * doubt about itself probes more slowly and waits longer.
- *
- * <p>Beyond Lifeguard, a timer that fires late proves that this node did not run, so whatever it missed meanwhile is
- * its own fault. Until it has had time to catch up, it declares no member down and counts no probe as failed.
+ * The one measure by which a node becomes more patient. It stands for the local health multiplier of Lifeguard, but follows how late the
+ * timers of this node fire. Failed probes do not count: they would slow the node down when many members die.
  */
 final class LocalHealth {
 
-    private static final long MAX_LAG_NANOS = Duration.ofSeconds(1).toNanos();
-
     /** Timers are this late on an idle machine, too. */
-    private static final long TIMER_RESOLUTION_NANOS = Duration.ofMillis(2).toNanos();
+    private static final long TIMER_RESOLUTION = Duration.ofMillis(2).toNanos();
 
-    /** The lag falls by this part with each probe, so it halves in about eleven probes. */
-    private static final int LAG_DECAY = 16;
+    /** A sample moves the mean by a quarter, so a single pause is forgotten within a few probes. */
+    private static final int SMOOTHING = 4;
 
-    private final Lifeguard lifeguard;
-    private final int maxMultiplier;
-    private int score;
-    private long lag;
-    private boolean stopped;
-    private long recoveredAt;
+    /** The peak halves in about eleven probes, and so outlasts a round of the measurements for the region. */
+    private static final int PEAK_DECAY = 16;
 
-    LocalHealth(Lifeguard lifeguard, int maxMultiplier) {
-        this.lifeguard = lifeguard;
-        this.maxMultiplier = maxMultiplier;
+    private final long slack;
+    private final long maxDelay;
+    private long meanDelay;
+    private long peakDelay;
+
+    LocalHealth(Lifeguard lifeguard, MembershipOptions options) {
+        this.slack = Math.max(TIMER_RESOLUTION, options.probeSlack().toNanos());
+        this.maxDelay = lifeguard.isOn() ? (options.maxHealthMultiplier() - 1) * slack : 0;
     }
 
-    /** Returns the factor by which probes are slowed down, at least 1. */
-    int multiplier() {
-        return score + 1;
-    }
-
-    /** Records by how much the timer of a probe was late. */
+    /** Records by how much a timer was late. */
     void late(long nanos) {
-        if (lifeguard.isOn()) {
-            lag = Math.max(Math.min(nanos > TIMER_RESOLUTION_NANOS ? nanos : 0, MAX_LAG_NANOS), lag - lag / LAG_DECAY);
-        }
+        long delay = nanos > TIMER_RESOLUTION ? Math.min(nanos, maxDelay) : 0;
+        meanDelay += Math.floorDiv(delay - meanDelay, SMOOTHING);
+        peakDelay = Math.max(delay, peakDelay - peakDelay / PEAK_DECAY);
     }
 
-    /**
-     * Returns the longest recent wait for a processor, in nanoseconds. Nodes of a fleet are often short of processor time together, and
-     * their answers are then late by about as much.
-     */
-    long lag() {
-        return lag;
+    /** Returns 1, plus the number of times that the mean delay uses up the slack of a probe. */
+    double multiplier() {
+        return 1 + (double) meanDelay / slack;
     }
 
-    void better() {
-        score = Math.max(0, score - 1);
+    /** Returns whether the delays of this node alone use up the slack of a probe. */
+    boolean isPoor() {
+        return meanDelay >= slack;
     }
 
-    void worse(int by) {
-        if (lifeguard.isOn()) {
-            score = Math.min(maxMultiplier - 1, score + by);
-        }
+    long stretch(long nanos) {
+        return (long) (nanos * multiplier());
     }
 
-    /**
-     * Records that a timer fires.
-     *
-     * @param due when it should have fired
-     * @param tolerance delay that is harmless
-     * @param recovery how long to hold back after a larger delay
-     */
-    void fires(long now, long due, long tolerance, long recovery) {
-        if (lifeguard.isOn() && now - due > tolerance) {
-            worse(1);
-            stopped = true;
-            recoveredAt = now + recovery;
-        }
+    /** Returns whether a timer is so late that answers may have arrived which this node has not read yet. */
+    boolean isPause(long lateNanos) {
+        return maxDelay > 0 && lateNanos > stretch(slack);
     }
 
-    /** Returns whether this node was paused recently. */
-    boolean isRecovering(long now) {
-        return stopped && now - recoveredAt < 0;
-    }
-
-    /** Returns when {@link #isRecovering} ends. */
-    long recoveredAt() {
-        return recoveredAt;
+    /** Returns the longest recent delay, in nanoseconds. */
+    long peakDelay() {
+        return peakDelay;
     }
 }

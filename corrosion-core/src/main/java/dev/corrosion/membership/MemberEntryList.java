@@ -34,12 +34,6 @@ final class MemberEntryList {
         }
     }
 
-    void swap(int a, int b) {
-        MemberEntry moved = items.get(a);
-        set(a, items.get(b));
-        set(b, moved);
-    }
-
     private void set(int place, MemberEntry known) {
         items.set(place, known);
         known.moveTo(place);

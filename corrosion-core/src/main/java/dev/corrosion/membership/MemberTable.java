@@ -2,7 +2,6 @@ package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.MembershipOptions;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.membership.StableHash;
 import java.net.InetSocketAddress;
@@ -17,18 +16,16 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Table of the other members, and the order in which they are probed.
- */
+/** Table of the other members. */
 final class MemberTable {
 
-    /** Members examined beyond the requested number when some are chosen at random. */
+    /** Members examined when one is chosen at random. */
     private static final int MAX_MISSES = 32;
 
     private final RandomGenerator random;
     private final Map<ActorId, MemberEntry> byId = new HashMap<>();
     private final Map<InetSocketAddress, ActorId> presentAt = new HashMap<>();
-    private final ProbeRound present;
+    private final MemberEntryList present = new MemberEntryList();
     private final List<ActorId> presentIds = new ArrayList<>();
     private final MemberEntryList gone = new MemberEntryList();
     private final TreeSet<MemberEntry> goneByAge = new TreeSet<>(Comparator.comparingLong(MemberEntry::since)
@@ -39,7 +36,6 @@ final class MemberTable {
 
     MemberTable(RandomGenerator random) {
         this.random = random;
-        this.present = new ProbeRound(random);
     }
 
     @Nullable MemberRecord get(ActorId id) {
@@ -106,11 +102,6 @@ final class MemberTable {
         return 1 + present.size();
     }
 
-    /** Returns whether the cluster has too many members for a link between each pair. */
-    boolean isLarge() {
-        return clusterSize() > MembershipOptions.SMALL;
-    }
-
     /** Returns a number that changes whenever the set of present members does. */
     long revision() {
         return revision;
@@ -139,29 +130,6 @@ final class MemberTable {
         long hash = member.id().value().getMostSignificantBits();
         hash = StableHash.mix(hash ^ member.id().value().getLeastSignificantBits() * 0x9E3779B97F4A7C15L);
         return StableHash.mix(hash + 2 * member.incarnation() + (member.state() == Member.State.ALIVE ? 1 : 0));
-    }
-
-    /** Returns the next present member of the round. All are returned once before any is returned again. */
-    @Nullable MemberRecord nextToProbe() {
-        MemberEntry next = present.next();
-        return next == null ? null : next.member();
-    }
-
-    /**
-     * Returns up to this many distinct present members, starting at a random position. The order differs between nodes
-     * and changes with each round of probes.
-     */
-    List<MemberRecord> choose(int count, @Nullable ActorId except, boolean aliveOnly) {
-        List<MemberRecord> chosen = new ArrayList<>(count);
-        int size = present.size();
-        int start = size == 0 ? 0 : random.nextInt(size);
-        for (int i = 0; i < Math.min(size, count + MAX_MISSES) && chosen.size() < count; i++) {
-            MemberRecord member = present.get((start + i) % size).member();
-            if (!member.id().equals(except) && (!aliveOnly || member.state() == Member.State.ALIVE)) {
-                chosen.add(member);
-            }
-        }
-        return chosen;
     }
 
     /** Returns a member that is down; null if there is none, or if none was found among many that have left. */

@@ -2,21 +2,15 @@ package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.MembershipOptions;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.membership.PushPull;
 import dev.corrosion.protocol.membership.Rumor;
-import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Merges membership updates from other members and from this node's own probes, and passes on what is new. */
 final class MembershipUpdates {
-
-    /** Nodes of a small cluster that probe a new suspect themselves, per required confirmation. */
-    private static final int LOOKS_PER_CONFIRMATION = 2;
 
     /**
      * Maximum number of known members, including gone ones. At the limit the longest gone member is dropped; if none is
@@ -24,10 +18,8 @@ final class MembershipUpdates {
      */
     static final int MAX_MEMBERS = 16_384;
 
-    /** A busy machine delays long work, such as a garbage collection, many times more than a timer. */
-    private static final int LAG_FACTOR = 64;
-
-    private static final long MAX_LAG_PATIENCE = Duration.ofSeconds(30).toNanos();
+    /** An unconfirmed suspicion lasts twice as long: the rumor must reach the member, and its refutation must come back. */
+    private static final int UNCONFIRMED_TIMEOUTS = 2;
 
     /** Share reserved for members that this node has heard from directly, which nobody can invent. */
     static final int RESERVED = 4096;
@@ -41,7 +33,6 @@ final class MembershipUpdates {
     private final Refutation refutation;
     private final LocalHealth health;
     private final EffectCollector outbox;
-    private final RandomGenerator random;
     private Set<ActorId> banned = Set.of();
 
     MembershipUpdates(
@@ -52,8 +43,7 @@ final class MembershipUpdates {
             Suspicions suspicions,
             Refutation refutation,
             LocalHealth health,
-            EffectCollector outbox,
-            RandomGenerator random) {
+            EffectCollector outbox) {
         this.config = config;
         this.lifeguard = lifeguard;
         this.self = self;
@@ -63,7 +53,6 @@ final class MembershipUpdates {
         this.refutation = refutation;
         this.health = health;
         this.outbox = outbox;
-        this.random = random;
     }
 
     /** Merges what a member says about itself. */
@@ -83,23 +72,11 @@ final class MembershipUpdates {
     void hear(PushPull view, long now) {
         boolean joining = !members.hasAlive();
         hearItself(view.from(), now);
-        boolean large = members.isLarge()
-                || view.members().stream().filter(MemberRecord::isPresent).count() >= MembershipOptions.SMALL;
         for (MemberRecord said : view.members()) {
-            MemberRecord known = members.get(said.id());
-            if (!large) {
-                hear(said, now);
-            } else if (isBanned(said) && said.state() == Member.State.ALIVE) {
+            if (isBanned(said) && said.state() == Member.State.ALIVE) {
                 // Only the neighbours of a member see that its certificate is revoked. They stop probing it, so others
                 // would keep it for ever.
-                outbox.tell(new Rumor(said.with(Member.State.SUSPECT), self.id()));
-            } else if (said.state() == Member.State.DOWN
-                    && known != null
-                    && known.isPresent()
-                    && known.incarnation() > 0) {
-                // After a partition, each side lists the other as down. A node that believed this would lose all its
-                // neighbours.
-                hear(said.with(Member.State.SUSPECT), now);
+                outbox.tell(new Rumor(said.with(Member.State.SUSPECT)));
             } else {
                 // What a joining node learns is no news to its neighbours. It passes on suspicions, to be told if they
                 // are refuted.
@@ -124,20 +101,35 @@ final class MembershipUpdates {
             if (members.size() < places) {
                 become(null, said, now - config.options().retention().toNanos() / 2, now);
             }
+        } else if (known != null && said.state() == Member.State.DOWN && isDoubtful(known, said)) {
+            hear(new Rumor(said.with(Member.State.SUSPECT)), places, passOn, now);
         } else if (known == null ? hasPlace(places) : said.supersedes(known)) {
             become(known, said, now, now);
             if (passOn) {
-                outbox.tell(
-                        rumor,
-                        said.state() != (known == null ? Member.State.ALIVE : known.state())
-                                || (known != null && isRefutation(known, said)));
+                outbox.tell(rumor, isUrgent(known, said));
             }
-            if (said.state() == Member.State.SUSPECT) {
-                suspect(rumor, now);
+            addAccuser(rumor);
+        } else if (known != null && said.incarnation() == known.incarnation()) {
+            boolean urgent = suspicions.accusers(said.id()) < Suspicions.ACCUSERS;
+            if (addAccuser(rumor) && passOn) {
+                outbox.tell(rumor, urgent);
             }
-        } else if (known != null && said.state() == Member.State.SUSPECT && said.incarnation() == known.incarnation()) {
-            confirm(rumor, now);
         }
+    }
+
+    /** Joins and moves can wait. So can DOWN, which each node also concludes by its own timer. */
+    private static boolean isUrgent(@Nullable MemberRecord known, MemberRecord said) {
+        return switch (said.state()) {
+            case ALIVE -> known != null && (known.state() != Member.State.ALIVE || isRefutation(known, said));
+            case SUSPECT, LEFT -> true;
+            case DOWN -> false;
+        };
+    }
+
+    /** After a partition each side lists the other as down, so that statement counts only for a member that is a confirmed suspect. */
+    private boolean isDoubtful(MemberRecord known, MemberRecord down) {
+        return known.isPresentInThisRun()
+                && !(suspicions.isConfirmed(known.id()) && known.incarnation() == down.incarnation());
     }
 
     private boolean hasPlace(int places) {
@@ -154,16 +146,19 @@ final class MembershipUpdates {
 
     private void forget(MemberRecord member) {
         suspicions.forget(member.id());
-        outbox.forget(member);
+        outbox.add(new SwimEffect.MemberForgotten(member));
     }
 
-    /** Records that a member did not answer this node's probe. */
-    void accuse(ActorId id, long now) {
-        MemberRecord silent = members.get(id);
-        if (silent != null && silent.isPresent()) {
-            hear(new Rumor(silent.with(Member.State.SUSPECT), self.id()), now);
-            suspicions.probed(id);
-        }
+    /**
+     * Records that a member did not answer this node's probe.
+     *
+     * @param helpers other members that did not reach it either
+     * @param passOn false if this node seems to be cut off
+     */
+    void accuse(MemberRecord silent, Set<ActorId> helpers, boolean passOn, long now) {
+        MemberRecord suspect = silent.with(Member.State.SUSPECT);
+        hear(new Rumor(suspect, self.id()), MAX_MEMBERS, passOn, now);
+        helpers.forEach(helper -> hear(new Rumor(suspect, helper), now));
     }
 
     /** Restores a member of the previous run as a suspect, with this much time to refute. It is not gossiped about. */
@@ -177,40 +172,34 @@ final class MembershipUpdates {
         }
         // Incarnation 0 is overridden by any other statement.
         become(null, member.with(Member.State.SUSPECT, 0), now, now);
-        startTimer(member.id(), suspicions.open(member.id(), null, now, patience, patience, 0), now);
+        Suspicions.Case open = suspicions.open(member.id(), now, patience);
+        open.shown = true;
+        startTimer(member.id(), open, now + patience, now);
     }
 
-    void suspicionDue(SwimTimer.Suspicion timer, long now) {
+    /** Declares a suspect down if its time is over. Returns it instead if this node must probe it first. */
+    @Nullable MemberRecord suspicionDue(SwimTimer.Suspicion timer, long now) {
         MemberRecord member = members.get(timer.member());
-        if (member == null || !suspicions.isDue(timer)) {
-            return;
+        Suspicions.Case open = suspicions.of(timer.member());
+        if (member == null || open == null || open.due != timer.due()) {
+            return null;
         }
-        int size = members.clusterSize();
-        long min = config.suspicionNanos(size);
-        health.fires(now, timer.due(), config.probePeriodNanos(size) / 2, min);
-        if (health.isRecovering(now)) {
-            // The refutation may have arrived while this node was paused: probe it, and wait a little longer.
-            suspicions.postpone(timer.member(), health.recoveredAt());
-            if (!members.isLarge()) { // there, it would cost each paused node a handshake with each suspect
-                suspicions.verify(timer.member());
-            }
-            startTimer(timer.member(), health.recoveredAt(), now);
-            return;
+        boolean proven = open.confirmed || member.incarnation() == 0;
+        long end = open.began + health.stretch(open.timeout * (proven ? 1 : UNCONFIRMED_TIMEOUTS));
+        long recheck = config.options().probeInterval().toNanos();
+        if (now - end < 0) {
+            startTimer(member.id(), open, now + Math.min(end - now, recheck), now); // the health may improve meanwhile
+        } else if (!proven || health.isPause(now - timer.due())) {
+            startTimer(member.id(), open, now + health.stretch(recheck), now);
+            return proven ? null : member;
+        } else {
+            hear(
+                    new Rumor(member.with(Member.State.DOWN)),
+                    MAX_MEMBERS,
+                    open.accusers.size() >= Suspicions.ACCUSERS,
+                    now);
         }
-        long patientUntil =
-                suspicions.began(timer.member()) + min + Math.min(LAG_FACTOR * health.lag(), MAX_LAG_PATIENCE);
-        if (members.isLarge()
-                && member.incarnation() > 0
-                && health.lag() > config.options().probeSlack().toNanos() / 2
-                && now - patientUntil < 0) {
-            // The suspect may be as short of processor time as this node. Any member that has enough declares it down
-            // in the usual time.
-            long due = now + Math.min(patientUntil - now, config.watchNanos());
-            suspicions.postpone(timer.member(), due);
-            startTimer(timer.member(), due, now);
-            return;
-        }
-        hear(member.with(Member.State.DOWN), now);
+        return null;
     }
 
     /** Removes members that have been gone for too long. */
@@ -240,54 +229,52 @@ final class MembershipUpdates {
         return banned.contains(member.id());
     }
 
-    private void suspect(Rumor rumor, long now) {
-        int size = members.clusterSize();
-        ActorId id = rumor.member().id();
-        long min = config.suspicionNanos(size);
-        if (!lifeguard.isOn()) {
-            startTimer(id, suspicions.open(id, null, now, min, min, 0), now);
-            return;
-        }
-        int wanted = Math.max(0, Math.min(config.options().confirmations(), size - 2));
-        long max = min * config.options().suspicionStretch();
-        long known = Math.min(max, (long) (min * (1 + suspicions.credit(id, now))));
-
-        long passed = rumor.accuser() == null ? 0 : config.accusationDelayNanos(size);
-        startTimer(id, suspicions.open(id, rumor.accuser(), now, known - passed, max, wanted), now);
-        boolean own = self.id().equals(rumor.accuser());
-        if (!own && !members.isLarge() && random.nextInt(size) < LOOKS_PER_CONFIRMATION * (wanted + 1)) {
-            suspicions.verify(id);
-        }
-    }
-
-    private void confirm(Rumor rumor, long now) {
+    /** Returns whether the accuser of a rumor is news. More than two are passed on because earlier versions wait for them. */
+    private boolean addAccuser(Rumor rumor) {
         ActorId accuser = rumor.accuser();
-        ActorId id = rumor.member().id();
-        if (lifeguard.isOn() && accuser != null && suspicions.confirm(id, accuser)) {
-            outbox.tell(rumor);
-            if (members.isLarge() && suspicions.due(id) - now < 0) {
-                // A timer that is due in the past looks like a pause of this node, which would then ignore the probes
-                // of its successor.
-                suspicions.postpone(id, now);
-            }
-            startTimer(id, suspicions.due(id), now);
+        Suspicions.Case open = suspicions.of(rumor.member().id());
+        if (accuser == null
+                || open == null
+                || open.accusers.contains(accuser)
+                || open.accusers.size()
+                        >= Math.max(Suspicions.ACCUSERS, 1 + config.options().confirmations())) {
+            return false;
         }
+        open.accusers.add(accuser);
+        if (!open.confirmed && (accuser.equals(self.id()) || open.accusers.size() >= Suspicions.ACCUSERS)) {
+            MemberRecord before = suspicions.shown(rumor.member());
+            suspicions.confirm(open);
+            report(before, rumor.member());
+        }
+        return true;
     }
 
-    private void startTimer(ActorId suspect, long due, long now) {
+    private void startTimer(ActorId suspect, Suspicions.Case open, long due, long now) {
+        open.due = due;
         outbox.timer(new SwimTimer.Suspicion(suspect, due), due - now);
     }
 
-    private void become(@Nullable MemberRecord before, MemberRecord after, long since, long now) {
-
-        if (before != null && isRefutation(before, after)) {
+    private void become(@Nullable MemberRecord known, MemberRecord after, long since, long now) {
+        MemberRecord before = known == null ? null : suspicions.shown(known);
+        if (lifeguard.isOn() && before != null && before.state() != Member.State.ALIVE && isRefutation(before, after)) {
             suspicions.refuted(after.id(), now);
         }
-        if (before != null && before.state() == Member.State.SUSPECT) {
-            suspicions.close(after.id());
-        }
+        suspicions.close(after.id());
         members.put(after, since);
-        outbox.add(new SwimEffect.MemberChanged(before, after));
+        if (after.state() == Member.State.SUSPECT) {
+            double stretch = Math.min(config.options().suspicionStretch(), 1 + suspicions.refutations(after.id(), now));
+            Suspicions.Case open =
+                    suspicions.open(after.id(), now, (long) (stretch * config.suspicionNanos(members.clusterSize())));
+            open.shown = before == null || !before.isPresentInThisRun();
+            startTimer(after.id(), open, now + open.timeout, now);
+        }
+        report(before, suspicions.shown(after));
+    }
+
+    private void report(@Nullable MemberRecord before, MemberRecord after) {
+        if (!after.equals(before)) {
+            outbox.add(new SwimEffect.MemberChanged(before, after));
+        }
     }
 
     /**

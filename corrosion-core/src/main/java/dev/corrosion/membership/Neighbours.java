@@ -2,6 +2,7 @@ package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.MembershipOptions;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.membership.Rings;
 import java.util.ArrayList;
@@ -23,12 +24,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class Neighbours {
 
+    /** One on each side on each ring, and a second on each side on ring 0. */
+    static final int ON_RINGS = 2 * Rings.COUNT + 2;
+
     private final ActorId self;
     private final MemberTable members;
     private final RandomGenerator random;
     private Rings rings = new Rings(List.of());
     private Set<ActorId> own = Set.of();
+    private Set<ActorId> greeted = Set.of();
     private long revision = -1;
+    private long greetedRevision;
 
     Neighbours(ActorId self, MemberTable members, RandomGenerator random) {
         this.self = self;
@@ -37,52 +43,71 @@ final class Neighbours {
     }
 
     List<MemberRecord> all() {
-        if (!members.isLarge()) {
-            return members.present();
-        }
         refresh();
         return own.stream().map(this::member).toList();
     }
 
-    /** Returns whether a neighbour follows this node on a ring. In a small cluster, all count as following. */
+    boolean contains(ActorId member) {
+        refresh();
+        return own.contains(member);
+    }
+
+    /** Returns the members that have become neighbours since the last call. */
+    List<MemberRecord> added() {
+        if (greetedRevision == members.revision()) {
+            return List.of();
+        }
+        List<MemberRecord> added =
+                all().stream().filter(member -> !greeted.contains(member.id())).toList();
+        greeted = own;
+        greetedRevision = revision;
+        return added;
+    }
+
+    /** Returns whether a neighbour follows this node on a ring. */
     boolean follows(ActorId neighbour) {
         refresh();
         int index = rings.indexOf(self);
-        return !members.isLarge()
-                || IntStream.range(0, Rings.COUNT)
-                        .anyMatch(ring -> rings.id(rings.next(index, ring, 1)).equals(neighbour));
+        return IntStream.range(0, Rings.COUNT)
+                .anyMatch(ring -> rings.id(rings.next(index, ring, 1)).equals(neighbour));
     }
 
     /** Returns up to this many random neighbours. */
     List<MemberRecord> choose(int count, boolean aliveOnly) {
-        return members.isLarge() ? choose(count, aliveOnly, id -> true) : members.choose(count, null, aliveOnly);
+        return choose(count, aliveOnly, id -> true);
     }
 
-    /** Returns up to this many neighbours that are neighbours of the target, too, and so can probe it without a handshake. */
-    List<MemberRecord> helpers(int count, ActorId target, boolean aliveOnly) {
-        if (!members.isLarge()) {
-            return members.choose(count, target, aliveOnly);
-        }
+    /** Returns up to this many live neighbours that are neighbours of the target, too, and so can probe it without a handshake. */
+    List<MemberRecord> sharedWith(ActorId target, int count) {
         refresh();
-        return choose(count, aliveOnly, of(target)::contains);
+        return choose(count, true, of(target)::contains);
     }
 
-    /** Returns the first member after this node on ring 0 that is not to be skipped, or null. */
+    /** Returns up to this many live neighbours other than the target. */
+    List<MemberRecord> except(ActorId target, int count) {
+        return choose(count, true, id -> !id.equals(target));
+    }
+
     @Nullable MemberRecord successor(Predicate<ActorId> skipped) {
-        refresh();
-        int index = rings.indexOf(self);
-        for (int distance = 1; distance < rings.size(); distance++) {
-            ActorId next = rings.id(rings.next(index, 0, distance));
-            if (!skipped.test(next)) {
-                return member(next);
-            }
-        }
-        return null;
+        return after(self, skipped);
     }
 
-    MemberRecord predecessor() {
+    /** Returns the first member between a present one and this node on ring 0 that is not to be skipped, or null. */
+    @Nullable MemberRecord after(ActorId member, Predicate<ActorId> skipped) {
         refresh();
-        return member(rings.id(rings.next(rings.indexOf(self), 0, -1)));
+        int index = rings.indexOf(member);
+        return IntStream.range(1, rings.size())
+                .mapToObj(distance -> rings.id(rings.next(index, 0, distance)))
+                .takeWhile(id -> !id.equals(self))
+                .filter(skipped.negate())
+                .findFirst()
+                .map(this::member)
+                .orElse(null);
+    }
+
+    @Nullable MemberRecord predecessor() {
+        refresh();
+        return members.get(rings.id(rings.next(rings.indexOf(self), 0, -1)));
     }
 
     private List<MemberRecord> choose(int count, boolean aliveOnly, Predicate<ActorId> eligible) {
@@ -97,7 +122,12 @@ final class Neighbours {
     private Set<ActorId> of(ActorId member) {
         Set<ActorId> found = new LinkedHashSet<>();
         int index = rings.indexOf(member);
-        if (index >= 0) {
+        if (rings.size() <= MembershipOptions.SMALL) {
+            IntStream.range(0, rings.size())
+                    .filter(other -> other != index)
+                    .mapToObj(rings::id)
+                    .forEach(found::add);
+        } else if (index >= 0) {
             Arrays.stream(rings.adjacent(index)).mapToObj(rings::id).forEach(found::add);
             // These two give a member and its successor common neighbours, which help with indirect probes.
             found.add(rings.id(rings.next(index, 0, 2)));

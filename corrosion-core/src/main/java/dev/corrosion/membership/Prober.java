@@ -2,54 +2,60 @@ package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.MembershipOptions;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.membership.SwimPacket.Ack;
 import dev.corrosion.protocol.membership.SwimPacket.Nack;
 import dev.corrosion.protocol.membership.SwimPacket.Ping;
 import dev.corrosion.protocol.membership.SwimPacket.PingRequest;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes one member after the other: a ping, then indirect pings and one on a stream, then an accusation. The timeouts
- * follow from the round-trip time to the member and from this node's own health.
+ * Finds members that have failed. An idle node probes only its successor, and expects the probes of its predecessor, so each member has two
+ * watchers for one packet and its answer. Failures come in groups, so after a confirmed suspicion every node probes its silent neighbours at
+ * once. A node that has lost most of them may get no rumors, so it goes on along the ring.
  *
- * <p>In a small cluster, a node probes all members in turn. In a large one, it probes its successor, so that each member is watched all
- * the time. If the successor fails, the node goes on to the next, whose watcher it has lost. So any number of adjacent deaths is found.
+ * <p>A probe is a series of attempts with more and more helpers. Any ack ends it, so a member is accused only if no neighbour reaches it.
  */
 final class Prober {
 
-    /** One of this many probes goes to the predecessor, whose own watcher may be too slow to accuse anybody. */
-    private static final int PREDECESSOR_TURN = 16;
+    /** One direct attempt, one with a few helpers, and two with many. With half of all packets lost, one probe in a thousand then fails. */
+    private static final int ATTEMPTS = 4;
 
-    /** On a busy machine, an answer may wait for a processor many times longer than a timer does. */
-    private static final int LAG_FACTOR = 16;
+    /** Probes at a time: twice the neighbours of the largest full mesh. */
+    private static final int MAX_PROBES = 2 * MembershipOptions.SMALL;
 
-    /** False alarms that a healthy cluster may have without a change of the probes. */
-    private static final int USUAL_FALSE_ALARMS = 3;
-
-    /** Most periods by which false alarms delay an accusation. */
-    private static final int MAX_EXTRA_PERIODS = 32;
+    /** Members probed after each failure by a node that has lost two thirds of its neighbours. With four fifths dead, its search then doubles in each round. */
+    private static final int SEARCH_WIDTH = 3;
 
     private static final class Probe {
         private final long number;
         private final MemberRecord target;
-        private int helpers;
-        private int nacks;
+        private final Set<ActorId> helpers = new HashSet<>();
+        private final Set<ActorId> nacks = new LinkedHashSet<>();
+        private int attempts;
+        private long attemptNanos;
+        private boolean announced;
+
+        /** Whether any member has sent a packet meanwhile. If none has, this node may be the one that is cut off. */
+        private boolean heardOthers;
+
+        private long due;
 
         Probe(long number, MemberRecord target) {
             this.number = number;
             this.target = target;
         }
-
-        boolean isAbout(long number, ActorId subject) {
-            return this.number == number && target.id().equals(subject);
-        }
     }
 
     private final SwimConfig config;
-    private final Lifeguard lifeguard;
     private final MemberTable members;
     private final Neighbours neighbours;
     private final Suspicions suspicions;
@@ -57,18 +63,19 @@ final class Prober {
     private final LocalHealth health;
     private final RoundTrips roundTrips;
     private final EffectCollector outbox;
-    private @Nullable Probe probe;
-    private @Nullable ActorId watched;
+    private final Map<ActorId, Probe> probes = new HashMap<>();
+
+    /** When members have last sent a packet, if that was within about a period. */
+    private final Map<ActorId, Long> heard = new HashMap<>();
+
     private long numbers;
     private long periodEnd;
-
-    /** When the next probe of a large cluster is due if the present one is answered in time. */
-    private @Nullable Long restEnd;
+    private long seenConfirmations;
+    private boolean probedAll;
 
     /** @param firstNumber number of the first probe */
     Prober(
             SwimConfig config,
-            Lifeguard lifeguard,
             MemberTable members,
             Neighbours neighbours,
             Suspicions suspicions,
@@ -78,7 +85,6 @@ final class Prober {
             EffectCollector outbox,
             long firstNumber) {
         this.config = config;
-        this.lifeguard = lifeguard;
         this.members = members;
         this.neighbours = neighbours;
         this.suspicions = suspicions;
@@ -89,147 +95,175 @@ final class Prober {
         this.numbers = firstNumber;
     }
 
-    /** Starts after a delay, so that nodes started together do not probe in step. */
-    void start(long delay, long now) {
-        startPeriod(delay, now);
+    void startPeriod(long length, long now) {
+        periodEnd = now + length;
+        outbox.timer(new SwimTimer.ProbePeriod(), length);
     }
 
     void periodDue(long now) {
-        int size = members.clusterSize();
-        long period = config.probePeriodNanos(size);
-        health.fires(now, periodEnd, period / 2, config.suspicionNanos(size));
         health.late(now - periodEnd);
-        conclude(now);
-        MemberRecord target = nextTarget();
-        if (target == null) {
-            startPeriod(period, now);
-            return;
-        }
-        long timeout = health.multiplier() * config.probeTimeoutNanos(roundTrips.nanosTo(target.address()));
-        if (members.isLarge()) {
-            // The successor depends on this node, so a slow node must not watch it arbitrarily slowly.
-            timeout = Math.min(
-                    timeout + LAG_FACTOR * health.lag(),
-                    config.options().maxProbeTimeout().toNanos());
-        }
-        probe = new Probe(++numbers, target);
-        outbox.send(target, new Ping(probe.number, target.id()));
-        outbox.timer(new SwimTimer.ProbeTimeout(probe.number), timeout);
-        // An indirect ping takes twice as long.
-        long length = Math.max(health.multiplier() * period, 2 * timeout);
-        if (members.isLarge()) {
-            periodEnd = now + length + patience(target, now);
-            restEnd = now + Math.max(length, rest());
-        } else {
-            startPeriod(length, now);
-        }
-    }
-
-    /**
-     * Returns how much longer this node waits for an answer. Every member processes each accusation and its refutation. On busy
-     * machines that work delays further answers, so false alarms would sustain themselves unless each one made all members more patient.
-     */
-    private long patience(MemberRecord target, long now) {
-        if (!lifeguard.isOn()) {
-            return 0;
-        }
-        int size = members.clusterSize();
-        double periods = Math.min(Math.max(0, suspicions.falseAlarms(now) - USUAL_FALSE_ALARMS), MAX_EXTRA_PERIODS);
-        return (long) (periods * config.probePeriodNanos(size))
-                + (target.state() == Member.State.ALIVE ? config.accusationDelayNanos(size) : 0);
-    }
-
-    /** Returns the time from an answered probe to the next. The probe of the predecessor lies between two of the successor. */
-    private long rest() {
-        if (unconfirmedNeighbour().isPresent()) {
-            return 0;
-        }
-        long rest = config.watchNanos() + Math.min(2 * LAG_FACTOR * health.lag(), 2 * config.watchNanos());
-        return numbers % PREDECESSOR_TURN <= 1 ? rest / 2 : rest;
-    }
-
-    void timeoutDue(SwimTimer.ProbeTimeout timer, long now) {
-        Probe late = probe;
-        if (restEnd != null && timer.probe() == numbers) {
-            startPeriod(periodEnd - now, now);
-            restEnd = null;
-        }
-        if (late == null || late.number != timer.probe()) {
-            return;
-        }
-        MemberRecord target = late.target;
-        List<MemberRecord> helpers =
-                neighbours.helpers(config.options().indirectProbes(), target.id(), lifeguard.isOn());
-        late.helpers = helpers.size();
-        for (MemberRecord helper : helpers) {
-            outbox.send(helper, new PingRequest(late.number, target.id(), target.address()));
-        }
-        if (lifeguard.isOn()) {
-            Ping ping = new Ping(late.number, target.id());
-            outbox.add(new SwimEffect.StreamPing(target.address(), outbox.packet(target, ping)));
-        }
-    }
-
-    void answered(Ack ack, long now) {
-        if (probe != null && probe.isAbout(ack.probe(), ack.subject())) {
-            probe = null;
-            health.better();
-            if (restEnd != null) {
-                outbox.add(new SwimEffect.CancelTimer(new SwimTimer.ProbeTimeout(numbers)));
-                startPeriod(restEnd - now, now);
-                restEnd = null;
+        startPeriod(period(), now);
+        probe(neighbours.successor(suspicions::isConfirmed), now);
+        probeIfSilent(neighbours.predecessor(), now);
+        probedAll = false;
+        for (ActorId id : suspicions.suspects()) {
+            MemberRecord suspect = Objects.requireNonNull(members.get(id));
+            boolean isNeighbour = neighbours.contains(id);
+            if (suspicions.isConfirmed(id) && (isNeighbour || suspicions.accusers(id) < Suspicions.ACCUSERS)) {
+                outbox.send(suspect, new Ping(0, id)); // the suspect may not have heard of the suspicion
+            } else if (isNeighbour) {
+                probe(suspect, now);
             }
         }
     }
 
-    /** Records that a helper is alive but did not reach the member. */
-    void notReached(Nack nack) {
-        if (probe != null && probe.isAbout(nack.probe(), nack.subject())) {
-            probe.nacks = Math.min(probe.nacks + 1, probe.helpers);
+    /** Probes the silent neighbours if a suspicion has been confirmed, at most once in a period. */
+    void lookForFurtherFailures(long now) {
+        if (!probedAll && seenConfirmations != suspicions.confirmations()) {
+            probedAll = true;
+            seenConfirmations = suspicions.confirmations();
+            neighbours.all().forEach(neighbour -> probeIfSilent(neighbour, now));
         }
     }
 
-    private void conclude(long now) {
-        Probe failed = probe;
-        probe = null;
-        if (failed == null || health.isRecovering(now)) {
+    private long period() {
+        return health.stretch(config.watchNanos(members.clusterSize()));
+    }
+
+    void heard(ActorId member, long now) {
+        heard.put(member, now);
+        probes.values().forEach(probe -> probe.heardOthers = true);
+    }
+
+    private void probeIfSilent(@Nullable MemberRecord member, long now) {
+        heard.values().removeIf(at -> now - at > period());
+        if (member != null && !heard.containsKey(member.id())) {
+            probe(member, now);
+        }
+    }
+
+    void probe(@Nullable MemberRecord target, long now) {
+        if (target != null && !isCovered(target.id()) && probes.size() < MAX_PROBES) {
+            Probe probe = new Probe(++numbers, target);
+            probes.put(target.id(), probe);
+            attempt(probe, now);
+        }
+    }
+
+    private boolean isCovered(ActorId member) {
+        return probes.containsKey(member) || suspicions.isConfirmed(member);
+    }
+
+    private void attempt(Probe probe, long now) {
+        MemberRecord target = probe.target;
+        Ping ping = new Ping(probe.number, target.id());
+        outbox.send(target, ping);
+        probe.attempts++;
+        if (probe.attempts == 2) {
+            outbox.add(new SwimEffect.StreamPing(target.address(), outbox.packet(target, ping)));
+        }
+        List<MemberRecord> helpers = helpers(probe);
+        for (MemberRecord helper : helpers) {
+            probe.helpers.add(helper.id());
+            outbox.send(helper, new PingRequest(probe.number, target.id(), target.address()));
+        }
+        // Half of the helpers must be able to answer in time. The last attempt also waits for the nacks of those
+        // without a link.
+        long ofHelpers = helpers.stream()
+                .mapToLong(this::attemptNanos)
+                .sorted()
+                .skip(helpers.size() / 2)
+                .findFirst()
+                .orElse(0);
+        probe.attemptNanos = Math.max(attemptNanos(target), ofHelpers);
+        await(probe, probe.attemptNanos * (probe.attempts == ATTEMPTS ? 2 : 1), now);
+    }
+
+    private List<MemberRecord> helpers(Probe probe) {
+        int few = config.options().indirectProbes();
+        if (probe.attempts == 1 || few == 0) {
+            return List.of();
+        }
+        int count = probe.attempts == 2 ? few : Math.max(few, Neighbours.ON_RINGS);
+        // Other helpers need a handshake, which is too much work while many probes fail.
+        return probe.attempts > 2 && suspicions.suspects().isEmpty() && !health.isPoor()
+                ? neighbours.except(probe.target.id(), count)
+                : neighbours.sharedWith(probe.target.id(), count);
+    }
+
+    private long attemptNanos(MemberRecord member) {
+        // A measured round trip already includes the delays of this node.
+        return Math.max(
+                health.stretch(config.attemptNanos(0)), config.attemptNanos(roundTrips.nanosTo(member.address())));
+    }
+
+    private void await(Probe probe, long nanos, long now) {
+        probe.due = now + nanos;
+        outbox.timer(timer(probe), probe.due - now);
+    }
+
+    private static SwimTimer timer(Probe probe) {
+        return new SwimTimer.ProbeTimeout(probe.target.id(), probe.number);
+    }
+
+    void timeoutDue(SwimTimer.ProbeTimeout timer, long now) {
+        Probe probe = find(timer.target(), timer.probe());
+        if (probe == null) {
             return;
         }
-        // Helpers that do not answer at all indicate that this node itself is slow or isolated.
-        if (!members.isLarge()) {
-            health.worse(failed.helpers == 0 ? 1 : failed.helpers - failed.nacks);
-        } else if (failed.helpers > 0 && failed.nacks == 0) {
-            // The few helpers in a large cluster may have died with the target, and most suspects have none.
-            health.worse(1);
+        MemberRecord target = members.get(timer.target());
+        if (target == null
+                || !target.isPresent()
+                || target.incarnation() != probe.target.incarnation()
+                || suspicions.isConfirmed(target.id())) {
+            probes.remove(timer.target());
+        } else if (health.isPause(now - probe.due) && now - probe.due > probe.attemptNanos) {
+            health.late(now - probe.due);
+            probe.attemptNanos = attemptNanos(target);
+            await(probe, probe.attemptNanos, now);
+        } else if (probe.attempts < ATTEMPTS) {
+            attempt(probe, now);
+        } else if (!probe.announced && probe.heardOthers && neighbours.all().size() + 1 < members.clusterSize()) {
+            // Members beyond the neighbours may reach the target. Its refutation then ends this probe.
+            probe.announced = true;
+            news.hear(target.with(Member.State.SUSPECT), now);
+            await(probe, ATTEMPTS * probe.attemptNanos, now);
+        } else {
+            probes.remove(target.id());
+            accuse(probe, now);
         }
-        news.accuse(failed.target.id(), now);
     }
 
-    private @Nullable MemberRecord nextTarget() {
-        MemberRecord successor = members.isLarge() ? neighbours.successor(suspicions::isProbed) : null;
-        if (successor != null && !successor.id().equals(watched)) {
-            // Nobody else would accuse a new successor, whereas a suspect has other neighbours.
-            watched = successor.id();
-            return successor;
+    /** If most helpers are silent too, the others may be cut off together with this node, and confirm nothing. */
+    private void accuse(Probe probe, long now) {
+        boolean heardMost = 2 * probe.nacks.size() >= probe.helpers.size();
+        news.accuse(probe.target, heardMost ? probe.nacks : Set.of(), probe.heardOthers, now);
+        List<MemberRecord> all = neighbours.all();
+        boolean hasLostMost =
+                3 * all.stream().filter(neighbour -> !isCovered(neighbour.id())).count() <= all.size();
+        for (int i = 0; hasLostMost && i < SEARCH_WIDTH; i++) {
+            probe(neighbours.after(probe.target.id(), this::isCovered), now);
         }
-        ActorId suspect = suspicions.nextToVerify();
-        if (suspect != null) {
-            return members.get(suspect);
-        }
-        return successor == null
-                ? members.nextToProbe()
-                : unconfirmedNeighbour().orElse(numbers % PREDECESSOR_TURN == 0 ? neighbours.predecessor() : successor);
     }
 
-    private Optional<MemberRecord> unconfirmedNeighbour() {
-        return neighbours.all().stream()
-                .filter(member ->
-                        lifeguard.isOn() && member.state() == Member.State.SUSPECT && !suspicions.isProbed(member.id()))
-                .findFirst();
+    void answered(Ack ack) {
+        Probe probe = find(ack.subject(), ack.probe());
+        if (probe != null) {
+            probes.remove(ack.subject());
+            outbox.add(new SwimEffect.CancelTimer(timer(probe)));
+        }
     }
 
-    private void startPeriod(long length, long now) {
-        periodEnd = now + length;
-        outbox.timer(new SwimTimer.ProbePeriod(), length);
+    /** Records that a helper is alive but did not reach the member. */
+    void notReached(ActorId helper, Nack nack) {
+        Probe probe = find(nack.subject(), nack.probe());
+        if (probe != null && probe.helpers.contains(helper)) {
+            probe.nacks.add(helper);
+        }
+    }
+
+    private @Nullable Probe find(ActorId target, long number) {
+        Probe probe = probes.get(target);
+        return probe != null && probe.number == number ? probe : null;
     }
 }

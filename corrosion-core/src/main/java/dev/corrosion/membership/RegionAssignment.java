@@ -54,7 +54,7 @@ final class RegionAssignment {
     }
 
     void measured(InetSocketAddress address, long nanos) {
-        if (nanos > RegionOptions.DEFAULT.radius().toNanos() && nanos < WAITS * health.lag()) {
+        if (nanos > RegionOptions.DEFAULT.radius().toNanos() && nanos < WAITS * health.peakDelay()) {
             finder.repeat(address);
         } else {
             readings.put(address, nanos);

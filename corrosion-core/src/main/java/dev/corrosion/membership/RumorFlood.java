@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spreads rumors in a large cluster. An urgent rumor, such as a suspicion, goes once to each neighbour that has not sent it. Others, such
+ * Spreads rumors. An urgent rumor, such as a suspicion, goes once to each neighbour that has not sent it. Others, such
  * as a join, go only to the successor on each ring. A lost packet needs no repetition, since other neighbours send the same.
  *
  * <p>The first rumor after a quiet time leaves at once, and later ones wait for the next round. That bounds the packets of a node,
@@ -28,12 +28,6 @@ final class RumorFlood {
 
     /** Gossip intervals between two rounds, unless a rumor is urgent. */
     private static final int SLOW_INTERVALS = 10;
-
-    /** A node that is short of processor time pauses longer by this multiple of its lag, so that more rumors share a packet. */
-    private static final int LAG_FACTOR = 50;
-
-    private static final int URGENT_LAG_FACTOR = 4;
-    private static final int MAX_SLOW_INTERVALS = 40;
 
     /** Rounds that may follow each other quickly after a quiet time, although nothing is urgent. */
     private static final int BURST = 4;
@@ -97,13 +91,13 @@ final class RumorFlood {
         if (lastRound == null) {
             return 0;
         }
-        long shortest = Math.min(interval + URGENT_LAG_FACTOR * health.lag(), SLOW_INTERVALS * interval);
+        long shortest = health.stretch(interval);
         long pause = Math.max(shortest, urgent ? 0 : debt - (BURST - 1) * slowPause());
         return Math.max(0, lastRound + pause - now);
     }
 
     long slowPause() {
-        return Math.min(SLOW_INTERVALS * interval + LAG_FACTOR * health.lag(), MAX_SLOW_INTERVALS * interval);
+        return health.stretch(SLOW_INTERVALS * interval);
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.corrosion.membership;
 
 import dev.corrosion.Member;
-import dev.corrosion.MembershipOptions;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.membership.PushPull;
 import dev.corrosion.protocol.membership.Rumor;
@@ -22,7 +21,7 @@ import java.util.random.RandomGenerator;
  * <pre>
  *   ALIVE      -> SUSPECT  did not answer a probe, or is accused by others
  *   SUSPECT    -> ALIVE    refuted with a higher incarnation
- *   SUSPECT    -> DOWN     timeout, which is shorter the more members accuse it
+ *   SUSPECT    -> DOWN     timeout of a confirmed suspicion
  *   any        -> LEFT     has left the cluster
  *   DOWN       -> LEFT     a node of another cluster has its address
  *   DOWN, LEFT -> ALIVE    only with a higher incarnation: a refutation or a new run
@@ -40,6 +39,7 @@ public final class Swim {
     private final LocalMember self;
     private final LocalHealth health;
     private final MemberTable members;
+    private final Suspicions suspicions = new Suspicions();
     private final Neighbours neighbours;
     private final EffectCollector outbox;
     private final Refutation refutation;
@@ -57,18 +57,16 @@ public final class Swim {
     Swim(SwimConfig config, Lifeguard lifeguard, MemberRecord record, RoundTrips roundTrips, RandomGenerator random) {
         this.config = config;
         this.random = random;
-        health = new LocalHealth(lifeguard, config.options().maxHealthMultiplier());
-        Suspicions suspicions = new Suspicions();
+        health = new LocalHealth(lifeguard, config.options());
         long firstNumber = random.nextLong() >>> Short.SIZE;
         self = new LocalMember(record);
         members = new MemberTable(random);
         neighbours = new Neighbours(record.id(), members, random);
-        outbox = new EffectCollector(config, lifeguard, self, members, neighbours, health);
-        refutation = new Refutation(config, self, health, outbox);
-        news = new MembershipUpdates(config, lifeguard, self, members, suspicions, refutation, health, outbox, random);
-        probing = new Prober(
-                config, lifeguard, members, neighbours, suspicions, news, health, roundTrips, outbox, firstNumber);
-        relays = new IndirectPings(config, lifeguard, members, roundTrips, outbox, firstNumber);
+        outbox = new EffectCollector(config, self, members, neighbours, health);
+        refutation = new Refutation(config, self, outbox);
+        news = new MembershipUpdates(config, lifeguard, self, members, suspicions, refutation, health, outbox);
+        probing = new Prober(config, members, neighbours, suspicions, news, health, roundTrips, outbox, firstNumber);
+        relays = new IndirectPings(config, members, roundTrips, outbox, firstNumber);
         views = new ViewExchange(config, self, members, neighbours, news, outbox);
         seeds = new SeedDiscovery(self, members, views, outbox, random);
         regions = new RegionAssignment(self, members, health, outbox, random);
@@ -114,6 +112,7 @@ public final class Swim {
         } else if (event instanceof SwimEvent.Leave) {
             leave(now);
         }
+        probing.lookForFurtherFailures(now);
         views.compareWhenSettled(now);
         return outbox.drain(now);
     }
@@ -138,7 +137,7 @@ public final class Swim {
 
     /** Returns all known members without this node, including gone ones. */
     public Collection<MemberRecord> members() {
-        return members.all();
+        return members.all().stream().map(suspicions::shown).toList();
     }
 
     /** Returns the members with which this node exchanges probes and rumors. */
@@ -146,9 +145,9 @@ public final class Swim {
         return neighbours.all();
     }
 
-    /** Returns the longest recent wait of this node for a processor, in nanoseconds. */
-    public long lag() {
-        return health.lag();
+    /** Returns the factor by which this node slows down while it is short of processor time, at least 1. */
+    public double healthMultiplier() {
+        return health.multiplier();
     }
 
     private void start(List<MemberRecord> remembered, long now) {
@@ -156,11 +155,12 @@ public final class Swim {
         outbox.add(new SwimEffect.SelfChanged(self.record()));
         // It is unknown who is still there: all start as suspects, which answer, refute or go down, and each gets
         // its turn in the probe round.
-        long period = config.probePeriodNanos(1 + remembered.size());
+        long period = config.options().probeInterval().toNanos();
         long patience = config.suspicionNanos(1 + remembered.size()) + period * remembered.size();
         remembered.forEach(member -> news.remember(member, patience, now));
         neighbours.choose(config.options().indirectProbes(), false).forEach(member -> views.ask(member.address()));
-        probing.start(random.nextLong(1 + period), now);
+        probing.startPeriod(
+                random.nextLong(1 + config.watchNanos(1)), now); // nodes that start together do not probe in step
         views.startPeriod();
         seeds.retryDue();
     }
@@ -180,12 +180,12 @@ public final class Swim {
                 outbox.send(from, new Ack(ping.probe(), self.id()));
             }
         } else if (packet.body() instanceof Ack ack) {
-            probing.answered(ack, now);
+            probing.answered(ack);
             relays.answered(ack);
         } else if (packet.body() instanceof PingRequest request) {
             relays.asked(from, request);
         } else if (packet.body() instanceof Nack nack) {
-            probing.notReached(nack);
+            probing.notReached(from.id(), nack);
         }
     }
 
@@ -202,13 +202,13 @@ public final class Swim {
 
     private void hear(SwimPacket packet, long now) {
         news.hearItself(packet.from(), now);
+        probing.heard(packet.from().id(), now);
         for (Rumor rumor : packet.gossip()) {
             news.hear(rumor, now);
             outbox.knownBy(packet.from().id(), rumor);
         }
-        if (members.isLarge()) {
-            outbox.correct(packet);
-        }
+
+        outbox.correct(packet);
     }
 
     private void fired(SwimTimer timer, long now) {
@@ -219,9 +219,7 @@ public final class Swim {
         } else if (timer instanceof SwimTimer.RelayTimeout late) {
             relays.timeoutDue(late);
         } else if (timer instanceof SwimTimer.Suspicion suspicion) {
-            news.suspicionDue(suspicion, now);
-        } else if (timer instanceof SwimTimer.GossipPeriod) {
-            outbox.gossip();
+            probing.probe(news.suspicionDue(suspicion, now), now);
         } else if (timer instanceof SwimTimer.FloodRound round) {
             outbox.roundDue(round, now);
         } else if (timer instanceof SwimTimer.ViewSettled) {
@@ -242,8 +240,6 @@ public final class Swim {
         self.leave();
         outbox.add(new SwimEffect.SelfChanged(self.record()));
         outbox.flood(now);
-        neighbours
-                .choose(MembershipOptions.SMALL, false)
-                .forEach(member -> outbox.send(member, new SwimPacket.Gossip()));
+        neighbours.all().forEach(member -> outbox.send(member, new SwimPacket.Gossip()));
     }
 }

@@ -18,8 +18,6 @@ public record SwimConfig(MembershipOptions options, int maxPacketBytes) {
     /** Periods between two probes of a successor that answers. */
     private static final int WATCH_PERIODS = 4;
 
-    private static final int PROMPT_ACCUSATION_MEMBERS = 100;
-
     /** Size of a packet with the largest sender record and the largest gossip entry. */
     private static final int MIN_PACKET_BYTES =
             SwimCodec.MAX_PACKET_OVERHEAD + 2 * (MemberRecord.MAX_NAME_BYTES + Member.MAX_REGION_BYTES + 80);
@@ -31,16 +29,23 @@ public record SwimConfig(MembershipOptions options, int maxPacketBytes) {
         }
     }
 
-    /** Returns the time that a probe has for its answer. Small clusters begin the next probe after it. */
-    long probePeriodNanos(int members) {
-        return (members <= MembershipOptions.SMALL ? options.smallProbeInterval() : options.probeInterval()).toNanos();
+    /**
+     * Returns the time between two attempts of a probe. An ack takes one of the three round trips of the timeout, unless a link must be opened.
+     * The lower bound lets a probe outlast an ordinary garbage collection.
+     */
+    long attemptNanos(long roundTripNanos) {
+        return Math.max(
+                options.probeInterval().toNanos() / 2,
+                probeTimeoutNanos(roundTripNanos) / (roundTripNanos < 0 ? 1 : 2));
     }
 
-    /** Returns the time between two probes of a successor that answers, in a large cluster. */
-    long watchNanos() {
-        return Math.min(
-                WATCH_PERIODS * options.probeInterval().toNanos(),
-                options.maxProbeInterval().toNanos());
+    /** Returns the time between two probes of a successor that answers. */
+    long watchNanos(int members) {
+        return members <= MembershipOptions.SMALL
+                ? options.smallProbeInterval().toNanos()
+                : Math.min(
+                        WATCH_PERIODS * options.probeInterval().toNanos(),
+                        options.maxProbeInterval().toNanos());
     }
 
     /**
@@ -54,23 +59,12 @@ public record SwimConfig(MembershipOptions options, int maxPacketBytes) {
                         options.maxProbeTimeout().toNanos());
     }
 
-    /** Returns the timeout of a confirmed suspicion: {@code multiplier * log10(n) * probeInterval(n)}. */
+    /** Returns the timeout of a confirmed suspicion: {@code multiplier * log10(n) * probeInterval}. */
     long suspicionNanos(int members) {
-        double time = options.suspicionMultiplier() * Math.max(1, log10(members)) * probePeriodNanos(members);
+        double time = options.suspicionMultiplier()
+                * Math.max(1, log10(members))
+                * options.probeInterval().toNanos();
         return Math.max((long) time, options.minSuspicion().toNanos());
-    }
-
-    /**
-     * Returns the part of {@link #suspicionNanos} that passes before the accusation. An accusation is work for every member, so a larger
-     * cluster needs more evidence for it. The time until a crashed member is down stays the same.
-     */
-    long accusationDelayNanos(int members) {
-        return suspicionNanos(members) - suspicionNanos(Math.min(members, PROMPT_ACCUSATION_MEMBERS));
-    }
-
-    /** Returns how often one gossip entry is sent: {@code multiplier * ceil(log10(n + 1))}. */
-    int transmissions(int members) {
-        return options.retransmitMultiplier() * (int) Math.max(1, Math.ceil(log10(members + 1)));
     }
 
     /** Returns {@code compareInterval * (log2(n) - 5)} from 64 members on. */

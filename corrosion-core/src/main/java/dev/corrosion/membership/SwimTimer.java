@@ -9,17 +9,14 @@ public sealed interface SwimTimer {
     /** Probe the next member. */
     record ProbePeriod() implements SwimTimer {}
 
-    /** The direct ack is late. */
-    record ProbeTimeout(long probe) implements SwimTimer {}
+    /** An attempt of a probe has had no ack. */
+    record ProbeTimeout(ActorId target, long probe) implements SwimTimer {}
 
     /** A ping on behalf of another member has not been answered. */
     record RelayTimeout(long relay) implements SwimTimer {}
 
     /** A suspect has not refuted in time. */
     record Suspicion(ActorId member, long due) implements SwimTimer {}
-
-    /** Send gossip. */
-    record GossipPeriod() implements SwimTimer {}
 
     /** Send the waiting rumors to the neighbours. */
     record FloodRound(long due) implements SwimTimer {}

@@ -80,7 +80,7 @@ final class ViewExchange {
 
     /** A node whose neighbours change may miss a rumor, so it compares its view once members have stopped joining and leaving. */
     void compareWhenSettled(long now) {
-        if (members.isLarge() && revision != members.revision()) {
+        if (revision != members.revision()) {
             revision = members.revision();
             settledAt = now + outbox.longestPause() * 3 / 2;
             if (!settling) {

@@ -2,7 +2,6 @@ package dev.corrosion.sync;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.MembershipOptions;
 import dev.corrosion.SyncState;
 import dev.corrosion.SyncState.Phase;
 import dev.corrosion.ledger.RangeSet;
@@ -380,8 +379,8 @@ public final class SyncStateMachine {
         return new QuorumView(
                 isCurrent(),
                 quorum.absent().stream().filter(known).limit(MAX_TOLD).toList(),
-                facts.sync().members().size() < MembershipOptions.SMALL ? Map.of() : quorum.ages(updatedAt),
-                quorum.votes() > MembershipOptions.SMALL ? quorum.votes() : 0);
+                quorum.ages(updatedAt),
+                quorum.votes());
     }
 
     /** Returns what must be stored. The time grows in steps of a hundredth of the retention. */

@@ -41,14 +41,12 @@ class BroadcastTest {
     private static final int LARGE = 40;
 
     private final Set<VersionId> applied = new HashSet<>();
-    private long lag;
     private BroadcastOptions options = BroadcastOptions.DEFAULT;
     private Broadcast broadcast = machine();
     private long now = 1_000_000;
 
     private Broadcast machine() {
-        return new Broadcast(
-                actor(SELF), options, (actor, version) -> applied.contains(new VersionId(actor, version)), () -> lag);
+        return new Broadcast(actor(SELF), options, (actor, version) -> applied.contains(new VersionId(actor, version)));
     }
 
     @Test
@@ -207,18 +205,6 @@ class BroadcastTest {
             }
         }
         assertThat(requested).containsExactly(address(near), address(other), address(near), address(other));
-    }
-
-    @Test
-    void requestsLaterWhileShortOfProcessorTime() {
-        view(LARGE);
-        lag = Duration.ofMillis(100).toNanos();
-        sends(received(sameRegion(1), new Have(List.of(new VersionId(actor(1), 1)))));
-
-        now += 3 * lag;
-        assertThat(sends(new Tick())).isEmpty();
-        now += 2 * lag;
-        assertThat(sends(new Tick())).singleElement().matches(send -> send.message() instanceof Want);
     }
 
     @Test

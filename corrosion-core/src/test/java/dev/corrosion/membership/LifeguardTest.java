@@ -20,8 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests one SWIM state machine step by step; the test plays all other members. */
 class LifeguardTest {
@@ -39,16 +42,20 @@ class LifeguardTest {
     void suspectsOnlyAfterIndirectAndStreamPings() {
         join(10);
         SwimPacket.Ping ping = probe();
+        List<Integer> helpers = new ArrayList<>();
+        List<Integer> streams = new ArrayList<>();
+        for (int attempt = 2; attempt <= 4; attempt++) {
+            timeout(ping);
+            helpers.add(sent(SwimPacket.PingRequest.class).size());
+            streams.add(of(StreamPing.class).size());
+            assertThat(of(MemberChanged.class)).isEmpty();
+        }
+
         timeout(ping);
-        assertThat(sent(SwimPacket.PingRequest.class)).hasSize(3).allMatch(request -> request.target()
-                .equals(ping.target()));
-        assertThat(of(StreamPing.class)).hasSize(1);
-        assertThat(of(MemberChanged.class)).isEmpty();
-        firePeriod();
-        assertThat(of(MemberChanged.class)).singleElement().satisfies(change -> {
-            assertThat(change.after().id()).isEqualTo(ping.target());
-            assertThat(change.after().state()).isEqualTo(Member.State.SUSPECT);
-        });
+
+        assertThat(helpers).containsExactly(3, 8, 8);
+        assertThat(streams).containsExactly(1, 0, 0);
+        assertThat(changed()).containsExactly(member(1).with(Member.State.SUSPECT));
     }
 
     @Test
@@ -57,8 +64,9 @@ class LifeguardTest {
         SwimPacket.Ping ping = probe();
         timeout(ping);
         receive(of(ping.target()), new SwimPacket.Ack(ping.probe(), ping.target()));
-        firePeriod();
-        assertThat(of(MemberChanged.class)).isEmpty();
+        timeout(ping);
+
+        assertThat(effects).isEmpty();
     }
 
     @Test
@@ -78,57 +86,75 @@ class LifeguardTest {
                 .containsExactly(new SwimPacket.Ack(77, member(2).id()));
     }
 
-    @Test
-    void slowsItsProbesWhenRelaysSendNoNacks() {
+    @ParameterizedTest(name = "{0} nacks")
+    @CsvSource({"0, 0", "3, 1", "4, 4"})
+    void namesItsHelpersAsAccusersOnlyIfHalfOfThemAnswer(int nacks, int accusers) {
         join(10);
-        Duration normal = failedProbe(true);
-        assertThat(failedProbe(true)).isEqualTo(normal);
-        assertThat(failedProbe(false)).isEqualTo(normal);
-        // Three relays did not respond either, so the period is four times as long.
-        assertThat(failedProbe(true)).isEqualTo(normal.multipliedBy(4));
+        SwimPacket.Ping ping = probe();
+        IntStream.range(0, 3).forEach(attempt -> timeout(ping));
+        IntStream.range(0, nacks)
+                .forEach(helper -> receive(member(2 + helper), new SwimPacket.Nack(ping.probe(), ping.target())));
+        timeout(ping);
+
+        on(new SwimEvent.Leave()); // sends the waiting rumors
+
+        assertThat(of(Send.class).stream()
+                        .flatMap(send -> send.packet().gossip().stream())
+                        .filter(rumor -> rumor.accuser() != null)
+                        .distinct())
+                .hasSize(accusers);
     }
 
     @Test
     void givesDistantMembersMoreTime() {
         join(10);
-        SwimPacket.Ping ping = probe();
-        Duration near = timer(SwimTimer.ProbeTimeout.class).delay();
-        receive(of(ping.target()), new SwimPacket.Ack(ping.probe(), ping.target()));
         roundTrip = 200 * MILLI;
+
         firePeriod();
-        assertThat(timer(SwimTimer.ProbeTimeout.class).delay())
-                .isEqualTo(near.plusMillis(SwimConfig.ROUND_TRIPS * 199L));
-        assertThat(timer(SwimTimer.ProbePeriod.class).delay())
-                .isEqualTo(timer(SwimTimer.ProbeTimeout.class).delay().multipliedBy(2));
+
+        assertThat(timer(SwimTimer.ProbeTimeout.class).delay()).isEqualTo(Duration.ofMillis((50 + 3 * 200) / 2));
     }
 
     @Test
-    void shortensSuspicionWithEachAccuser() {
+    void showsSuspectAndProbesAllNeighboursAtTheSecondAccuser() {
         join(10);
-        List<Duration> left = new ArrayList<>();
-        for (int accuser = 2; accuser <= 5; accuser++) {
-            accuse(member(1), member(accuser).id());
-            left.add(timer(SwimTimer.Suspicion.class).delay());
-        }
-        Duration min = Duration.ofNanos(CONFIG.suspicionNanos(10));
-        assertThat(left.get(0)).isEqualTo(min.multipliedBy(CONFIG.options().suspicionStretch()));
-        assertThat(left.get(1)).isBetween(min.multipliedBy(3), min.multipliedBy(4));
-        assertThat(left.get(2)).isBetween(min.multipliedBy(2), min.multipliedBy(3));
-        assertThat(left.get(3)).isEqualTo(min);
-        accuse(member(1), member(6).id());
         accuse(member(1), member(2).id());
-        assertThat(of(StartTimer.class)).noneMatch(timer -> timer.timer() instanceof SwimTimer.Suspicion);
+        accuse(member(1), member(2).id());
+        assertThat(of(member(1).id())).isEqualTo(member(1));
+
+        accuse(member(1), member(3).id());
+
+        assertThat(changed()).containsExactly(member(1).with(Member.State.SUSPECT));
+        assertThat(sent(SwimPacket.Ping.class))
+                .as("all but the suspect and the sender")
+                .hasSize(7);
+    }
+
+    @Test
+    void probesMemberThatAnotherViewListsAsDownInsteadOfBelievingIt() {
+        join(10);
+        on(new SwimEvent.ViewReceived(
+                new PushPull(member(2), 0, List.of(member(1).with(Member.State.DOWN)))));
+
+        while (sent(SwimPacket.Ping.class).isEmpty()) {
+            assertThat(changed()).isEmpty();
+            fire(timer(SwimTimer.Suspicion.class));
+        }
+
+        assertThat(now).isEqualTo(2 * CONFIG.suspicionNanos(10));
+        assertThat(sent(SwimPacket.Ping.class))
+                .extracting(SwimPacket.Ping::target)
+                .containsExactly(member(1).id());
     }
 
     @Test
     void givesMoreTimeAfterRecentRefutation() {
         join(10);
         accuse(member(1), member(2).id());
+        accuse(member(1), member(3).id());
         receiveRumor(new Rumor(member(1).with(Member.State.ALIVE, 2)));
         MemberRecord again = member(1).with(Member.State.ALIVE, 2);
-        for (int accuser = 2; accuser <= 5; accuser++) {
-            accuse(again, member(accuser).id());
-        }
+        accuse(again, member(2).id());
         assertThat(timer(SwimTimer.Suspicion.class).delay()).isEqualTo(Duration.ofNanos(2 * CONFIG.suspicionNanos(10)));
     }
 
@@ -137,9 +163,7 @@ class LifeguardTest {
         join(10);
         MemberRecord moved = member(1).in("~a", 2);
         receiveRumor(new Rumor(moved));
-        for (int accuser = 2; accuser <= 5; accuser++) {
-            accuse(moved, member(accuser).id());
-        }
+        accuse(moved, member(2).id());
         assertThat(timer(SwimTimer.Suspicion.class).delay()).isEqualTo(Duration.ofNanos(CONFIG.suspicionNanos(10)));
     }
 
@@ -165,8 +189,9 @@ class LifeguardTest {
         accuse(self, member(2).id());
         assertThat(swim.self().incarnation()).isEqualTo(2);
         assertThat(of(SwimEffect.SelfChanged.class)).hasSize(1);
-        on(new SwimEvent.TimerFired(new SwimTimer.GossipPeriod()));
+        firePeriod();
         assertThat(of(Send.class))
+                .isNotEmpty()
                 .allSatisfy(send -> assertThat(send.packet().from()).isEqualTo(swim.self()));
     }
 
@@ -174,11 +199,14 @@ class LifeguardTest {
     void suspectsNobodyAfterItsOwnPause() {
         join(10);
         SwimPacket.Ping ping = probe();
-        StartTimer period = timer(SwimTimer.ProbePeriod.class);
+        IntStream.range(0, 3).forEach(attempt -> timeout(ping));
+
         now += 5_000 * MILLI;
-        fire(period);
-        assertThat(of(MemberChanged.class)).isEmpty();
-        assertThat(sent(SwimPacket.Ping.class)).hasSize(1).doesNotContain(ping);
+        fire(timer(SwimTimer.ProbeTimeout.class));
+        assertThat(changed()).isEmpty();
+
+        fire(timer(SwimTimer.ProbeTimeout.class));
+        assertThat(changed()).containsExactly(member(1).with(Member.State.SUSPECT));
     }
 
     @Test
@@ -186,6 +214,7 @@ class LifeguardTest {
         join(10);
         accuse(member(1), member(2).id());
         StartTimer suspicion = timer(SwimTimer.Suspicion.class);
+        accuse(member(1), member(3).id());
         now += 5_000 * MILLI;
         fire(suspicion);
         assertThat(of(MemberChanged.class)).isEmpty();
@@ -198,6 +227,7 @@ class LifeguardTest {
     @Test
     void exchangesNoRecordsBetweenEqualViews() {
         join(10);
+        fire(timer(SwimTimer.ViewSettled.class));
         Swim other = new Swim(CONFIG, member(1), to -> roundTrip, new Random(2));
         other.on(new SwimEvent.Start(List.of()), now);
         List<MemberRecord> all =
@@ -224,23 +254,8 @@ class LifeguardTest {
                 .orElseThrow();
     }
 
-    /** Runs a probe that fails and returns the length of its period. */
-    private Duration failedProbe(boolean nacks) {
-        SwimPacket.Ping ping = probe();
-        Duration length = timer(SwimTimer.ProbePeriod.class).delay();
-        StartTimer period = timer(SwimTimer.ProbePeriod.class);
-        timeout(ping);
-        List<Send> requests = of(Send.class).stream()
-                .filter(send -> send.packet().body() instanceof SwimPacket.PingRequest)
-                .toList();
-        assertThat(requests).hasSize(3);
-        if (nacks) {
-            for (Send request : requests) {
-                receive(at(request.to()), new SwimPacket.Nack(ping.probe(), ping.target()));
-            }
-        }
-        lastPeriod = period;
-        return length;
+    private List<MemberRecord> changed() {
+        return of(MemberChanged.class).stream().map(MemberChanged::after).toList();
     }
 
     private StartTimer lastPeriod = new StartTimer(new SwimTimer.ProbePeriod(), Duration.ZERO);
@@ -274,7 +289,7 @@ class LifeguardTest {
     }
 
     private void timeout(SwimPacket.Ping ping) {
-        on(new SwimEvent.TimerFired(new SwimTimer.ProbeTimeout(ping.probe())));
+        on(new SwimEvent.TimerFired(new SwimTimer.ProbeTimeout(ping.target(), ping.probe())));
     }
 
     private void fire(StartTimer timer) {
@@ -323,10 +338,6 @@ class LifeguardTest {
                 .filter(member -> member.id().equals(id))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private static MemberRecord at(InetSocketAddress address) {
-        return member(address.getPort() - 1000);
     }
 
     private static MemberRecord member(int number) {

@@ -12,12 +12,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class MemberTableTest {
 
@@ -25,21 +21,6 @@ class MemberTableTest {
 
     private final Random random = new Random(3);
     private final MemberTable table = new MemberTable(random);
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 7, 50})
-    void probesEachPresentMemberOncePerRound(int size) {
-        for (int i = 0; i < size; i++) {
-            table.put(member(i, 1, Member.State.ALIVE), 0);
-        }
-        for (int round = 0; round < 5; round++) {
-            Set<MemberRecord> probed = new HashSet<>();
-            for (int i = 0; i < size; i++) {
-                probed.add(table.nextToProbe());
-            }
-            assertThat(probed).hasSize(size).doesNotContainNull();
-        }
-    }
 
     @Test
     void agreesWithModelAfterRandomUpdates() {
@@ -60,11 +41,6 @@ class MemberTableTest {
                         .containsExactlyInAnyOrderElementsOf(old);
                 old.forEach(expected::remove);
             }
-            MemberRecord probed = table.nextToProbe();
-            if (probed != null) {
-                assertThat(expected.get(probed.id())).isEqualTo(probed);
-                assertThat(probed.isPresent()).isTrue();
-            }
             check(expected);
         }
     }
@@ -78,13 +54,7 @@ class MemberTableTest {
                 .isEqualTo(present.stream().mapToLong(MemberTable::digest).sum());
         assertThat(table.hasAlive())
                 .isEqualTo(present.stream().anyMatch(member -> member.state() == Member.State.ALIVE));
-        List<MemberRecord> chosen =
-                table.choose(3, member(1, 0, Member.State.ALIVE).id(), false);
-        assertThat(chosen).doesNotHaveDuplicates().isSubsetOf(present);
-        long others =
-                present.stream().filter(member -> !member.name().equals("n1")).collect(Collectors.counting());
-        assertThat(chosen).hasSize((int) Math.min(3, others)).noneMatch(member -> member.name()
-                .equals("n1"));
+        assertThat(table.present()).containsExactlyInAnyOrderElementsOf(present);
         MemberRecord down = table.chooseDown();
         assertThat(down == null)
                 .isEqualTo(expected.values().stream().noneMatch(member -> member.state() == Member.State.DOWN));

@@ -87,6 +87,7 @@ class SwimFleetTest {
         fleet.observe((observer, member, change, now) -> seen.add(change.after().state()));
 
         IntStream.range(0, 30).forEach(node -> fleet.delayTimers(node, Duration.ofMillis(100)));
+        fleet.run(Duration.ofSeconds(10)); // local health is a mean of several periods
         fleet.starve(7, Duration.ofSeconds(8).toNanos());
         fleet.run(Duration.ofSeconds(30));
 
@@ -94,18 +95,13 @@ class SwimFleetTest {
     }
 
     @Test
-    void accusesLaterAfterManyFalseAlarmsUntilTheyFade() {
+    void detectsCrashAsSoonAfterManyFalseAlarms() {
         SwimFleet fleet = new SwimFleet(100, Lifeguard.ON, 0, 1);
         Set<Integer> suspects = new HashSet<>();
         fleet.observe((observer, member, change, now) -> suspects.add(member));
         pause(fleet, 0, 25);
         assertThat(suspects).hasSizeGreaterThan(10);
 
-        suspects.clear();
-        pause(fleet, 25, 50);
-        assertThat(suspects).isEmpty();
-
-        fleet.run(Duration.ofMinutes(4));
         assertThat(Duration.ofNanos(detection(fleet, 99, 99))).isLessThan(Duration.ofSeconds(4));
     }
 

@@ -46,6 +46,9 @@ class SameHistoryTest {
             selectMethod(WorkTest.class, "frequentWritesShareTransactionsOfTheReceiver"),
             selectMethod(WorkTest.class, "writeReachesADurableSubscriberInFewSteps"),
             selectClass(LoneNodeTest.class),
+            selectIteration(
+                    selectMethod(PartialFailureTest.class, "twelveNodes", PartialFailureTest.Failure.class, Path.class),
+                    3),
             selectMethod(HandOverTest.class, "passesOnWhatItHasTakenOverToAMemberThatWasDown"),
             selectMethod(ReusedAddressTest.class, "partitionHealsAfterEachNodeHasGotANewIdentity"),
             selectMethod(CrowdLinksTest.class, "emptyNodesThatStartAtOnceBecomeCurrentAndKeepFewLinks"),

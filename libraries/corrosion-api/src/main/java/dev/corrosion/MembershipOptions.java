@@ -8,21 +8,20 @@ import java.time.Duration;
  * effect of each parameter. All nodes should use the same values, but different ones are harmless.
  *
  * @param smallProbeInterval interval of probes, each of one member, in clusters of at most {@link #SMALL} members
- * @param probeInterval time that a probe has for its answer in larger clusters, where a member that answers is probed after four
- *     times this
+ * @param probeInterval time for two attempts of a probe. In clusters of more than 16 members, a member that answers is probed after four times this
  * @param maxProbeInterval maximum probe interval
  * @param probeTimeout timeout of a direct probe if the round-trip time is unknown
  * @param probeSlack time added to three round trips if the round-trip time is known
  * @param maxProbeTimeout maximum timeout of a probe
  * @param indirectProbes number of members that probe indirectly after a timeout
- * @param maxHealthMultiplier maximum factor by which a node with failing probes extends its own timeouts
+ * @param maxHealthMultiplier maximum factor by which a node extends its intervals and timeouts while it is short of processor time
  * @param minSuspicion minimum time for a suspect to refute the suspicion
  * @param suspicionMultiplier this time in probe intervals, multiplied by log10 of the size
- * @param suspicionStretch factor for this time while no other member confirms the suspicion
- * @param confirmations number of other members whose failed probes reduce it to the minimum
- * @param retransmitMultiplier number of times that an update is sent in a small cluster, multiplied by log10 of the size
+ * @param suspicionStretch maximum factor by which the time to refute a suspicion is extended for a member that has refuted earlier ones
+ * @param confirmations number of further accusers of a suspect that are passed on. Nodes of earlier versions wait for them
+ * @param retransmitMultiplier has no effect, since each update is sent once to each neighbour
  * @param gossipInterval interval of gossip while there are updates to send
- * @param gossipFanout number of members to which updates are sent at a time in a small cluster
+ * @param gossipFanout has no effect, since updates go to the neighbours
  * @param compareInterval interval at which the list of members is compared with one member's, and lost members are
  *     contacted; grows with log2 of the size beyond 64
  * @param retention time after which members that are gone are forgotten

@@ -100,7 +100,7 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
                 guard,
                 tables,
                 () -> DatabaseSize.measure(context.database(), readers),
-                members::lag);
+                members::healthMultiplier);
         members.addNeighbourListener(client::neighboursChanged);
         members.addListener(new MemberView.Listener() {
             @Override

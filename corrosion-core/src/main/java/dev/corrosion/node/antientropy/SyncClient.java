@@ -56,7 +56,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
+import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,7 +71,6 @@ public final class SyncClient {
     private static final Duration FORBIDDEN_WAIT = Duration.ofSeconds(2);
 
     private static final int MAX_SEARCHED = 16_384;
-    private static final int LAG_FACTOR = 256;
 
     /** Stands for the size of this database if nothing differs, since no snapshot is considered then. */
     private static final DatabaseSize UNMEASURED = new DatabaseSize(Long.MAX_VALUE, false);
@@ -94,14 +93,11 @@ public final class SyncClient {
     private final Supplier<CompletableFuture<DatabaseSize>> size;
     private final SyncScheduler scheduler;
     private final GapDetector gaps;
-    private final LongSupplier lag;
+    private final DoubleSupplier health;
     private final Timers<SyncEvent> timers;
 
     /** Whether this node started with an empty database and has lacked most of each peer since. On the event loop. */
     private boolean joining;
-
-    /** The members to which the scheduler is limited; null in a small cluster. On the event loop. */
-    private @Nullable Set<ActorId> neighbours;
 
     /** Members that are alive or suspect. On the event loop. */
     private final Set<ActorId> present = new HashSet<>();
@@ -114,7 +110,7 @@ public final class SyncClient {
 
     /**
      * @param size returns the size of this database; does not block or fail
-     * @param lag returns how long this node has recently waited for a processor, in nanoseconds
+     * @param health returns the factor by which this node slows down while it is short of processor time
      */
     SyncClient(
             NodeContext context,
@@ -128,8 +124,8 @@ public final class SyncClient {
             WriteGuard guard,
             TableExchange tables,
             Supplier<CompletableFuture<DatabaseSize>> size,
-            LongSupplier lag) {
-        this.lag = lag;
+            DoubleSupplier health) {
+        this.health = health;
         this.self = context.self();
         this.loop = context.loop();
         this.transport = context.transport();
@@ -212,11 +208,7 @@ public final class SyncClient {
 
     /** On the event loop. */
     void neighboursChanged(Neighbourhood next) {
-        Set<ActorId> limit = next.isLarge() ? next.members() : null;
-        if (!Objects.equals(limit, neighbours)) {
-            neighbours = limit;
-            handle(new SyncEvent.NeighboursChanged(limit == null ? peer -> true : limit::contains));
-        }
+        handle(new SyncEvent.NeighboursChanged(next.members()::contains));
     }
 
     /** Handles a membership change. On the event loop. */
@@ -256,12 +248,10 @@ public final class SyncClient {
         }
     }
 
-    /** Busy nodes of a large cluster compare less often. Their ledgers mostly differ by versions that are already on their way. */
+    /** Busy nodes compare less often. Their ledgers mostly differ by versions that are already on their way. */
     private Duration delay(SyncEffect.StartTimer timer) {
-        return neighbours != null && timer.event() instanceof SyncEvent.Tick
-                ? timer.delay()
-                        .plusNanos(Math.min(
-                                LAG_FACTOR * lag.getAsLong(), 2 * timer.delay().toNanos()))
+        return timer.event() instanceof SyncEvent.Tick
+                ? Duration.ofNanos((long) (timer.delay().toNanos() * health.getAsDouble()))
                 : timer.delay();
     }
 
@@ -501,7 +491,7 @@ public final class SyncClient {
 
         /** Shortens the wait for versions that the peer may not deliver, unless their author can be asked instead. */
         private void forbidden(ActorId author, RangeSet versions) {
-            if (neighbours != null && !author.equals(fetch.peer())) {
+            if (!author.equals(fetch.peer())) {
                 askWritersBeyondNeighbours(author);
             }
             if (author.equals(fetch.peer()) || !present.contains(author)) {

@@ -250,8 +250,7 @@ public final class SyncProgress {
 
     /** A restart counts suspects anyway. Their marks change often in a large cluster, and can wait for the slow tick. */
     private void storeUnlessDeferrable() {
-        if (!members.neighbourhood().isLarge()
-                || !stored.alone().isZero()
+        if (!stored.alone().isZero()
                 || machine.memory().absent().stream()
                         .anyMatch(member ->
                                 !Objects.requireNonNull(client).present().contains(member)

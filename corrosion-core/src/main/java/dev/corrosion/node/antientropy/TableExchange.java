@@ -228,10 +228,9 @@ public final class TableExchange {
             state++;
         }
         logConflicts();
-        if (members.neighbourhood().isLarge()) {
-            // The declaring node has no link to most members, so each node passes the news on.
-            context.loop().execute(this::meetNeighbours);
-        }
+
+        // The declaring node may have no link to most members, so each node passes the news on.
+        context.loop().execute(this::meetNeighbours);
     }
 
     /** Tells the linked members of a schema that was applied while the node runs. */

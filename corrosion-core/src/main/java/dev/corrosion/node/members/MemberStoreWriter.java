@@ -16,7 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
+import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +32,8 @@ public final class MemberStoreWriter {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** A node that is short of processor time pauses for this multiple of its lag, so that more changes share a transaction. */
-    private static final int LAG_FACTOR = 16;
+    /** For each step of the health multiplier, a busy node lets the changes of one more round of rumors share a transaction. */
+    private static final Duration PAUSE = Duration.ofMillis(100);
 
     /** Member to be stored; empty if it is to be deleted. */
     private record Entry(
@@ -45,17 +45,17 @@ public final class MemberStoreWriter {
     private final CompletableFuture<Void> selfWritten = new CompletableFuture<>();
     private final Runnable changed;
     private final MemberRows rows;
-    private final LongSupplier lag;
+    private final DoubleSupplier health;
     private Map<ActorId, Entry> waiting = new LinkedHashMap<>();
     private boolean writing;
     private final FailureLog failures = new FailureLog(log);
 
     /**
      * @param changed called on the writer thread after each commit
-     * @param lag returns how long this node has recently waited for a processor, in nanoseconds
+     * @param health returns the factor by which this node slows down while it is short of processor time
      */
-    public MemberStoreWriter(EventLoop loop, Database database, ActorId self, Runnable changed, LongSupplier lag) {
-        this.lag = lag;
+    public MemberStoreWriter(EventLoop loop, Database database, ActorId self, Runnable changed, DoubleSupplier health) {
+        this.health = health;
         this.loop = loop;
         this.database = database;
         this.self = self;
@@ -117,7 +117,7 @@ public final class MemberStoreWriter {
     }
 
     private void pause() {
-        long nanos = Math.min(LAG_FACTOR * lag.getAsLong(), RETRY_DELAY.toNanos());
+        long nanos = (long) (PAUSE.toNanos() * (health.getAsDouble() - 1));
         if (nanos == 0) {
             writeNext();
         } else {

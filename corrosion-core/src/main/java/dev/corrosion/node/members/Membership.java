@@ -105,12 +105,7 @@ public final class Membership implements MemberView {
     public Membership(NodeContext context, SeedResolver seeds, List<MemberRecord> remembered, Runnable stored) {
         this.loop = context.loop();
         this.transport = context.transport();
-        this.journal = new MemberStoreWriter(
-                loop,
-                context.database(),
-                context.self(),
-                stored,
-                () -> neighbourhood().isLarge() ? lag() : 0);
+        this.journal = new MemberStoreWriter(loop, context.database(), context.self(), stored, this::healthMultiplier);
         this.seeds = seeds;
         this.timers = new Timers<>(loop, timer -> handle(new SwimEvent.TimerFired(timer)));
         this.conflict = new IdentityConflict(context.self());
@@ -263,8 +258,8 @@ public final class Membership implements MemberView {
     }
 
     @Override
-    public long lag() {
-        return swim.lag();
+    public double healthMultiplier() {
+        return swim.healthMultiplier();
     }
 
     @Override
@@ -440,9 +435,7 @@ public final class Membership implements MemberView {
 
     private void carryOut(SwimEffect effect) {
         if (effect instanceof SwimEffect.Send send) {
-            transport.sendDatagram(
-                    send.to(),
-                    neighbourhood().isLarge() ? shown.encodeWithSoftware(send.packet()) : Wire.payload(send.packet()));
+            transport.sendDatagram(send.to(), shown.encodeWithSoftware(send.packet()));
         } else if (effect instanceof SwimEffect.Measure measure) {
             measure(measure.address());
         } else if (effect instanceof SwimEffect.StreamPing ping) {

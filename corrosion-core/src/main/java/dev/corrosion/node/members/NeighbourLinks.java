@@ -1,7 +1,6 @@
 package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.MembershipOptions;
 import dev.corrosion.broadcast.BroadcastOptions;
 import dev.corrosion.broadcast.BroadcastPeer;
 import dev.corrosion.broadcast.Routes;
@@ -70,7 +69,7 @@ final class NeighbourLinks {
         TreeMap<ActorId, InetSocketAddress> neighbours = new TreeMap<>();
         ofMembership.forEach(member -> neighbours.put(member.id(), member.address()));
         routes.peers().forEach(peer -> neighbours.put(peer.id(), peer.address()));
-        ActorId coordinator = now.size() > MembershipOptions.SMALL
+        ActorId coordinator = ofMembership.size() < now.size() - 1
                 ? Collections.min(now, Comparator.comparing(BroadcastPeer::id)).id()
                 : null;
         current = new Neighbourhood(Collections.unmodifiableSet(neighbours.keySet()), routes, coordinator);
@@ -80,9 +79,8 @@ final class NeighbourLinks {
         listeners.forEach(listener -> listener.accept(current));
     }
 
-    /** The probes of a small cluster use each link often enough. */
     private void scheduleKeepAlive() {
-        if (!ticking && current.isLarge()) {
+        if (!ticking && !kept.isEmpty()) {
             ticking = true;
             loop.schedule(KEEP_ALIVE, () -> {
                 ticking = false;

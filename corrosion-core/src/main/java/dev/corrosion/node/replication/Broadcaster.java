@@ -58,7 +58,6 @@ public final class Broadcaster {
     private final Consumer<ActorId> lacking;
     private final RateLimitedLog warnings;
 
-    private boolean large;
     private Horizon horizon = Horizon.NONE;
 
     /** Completes when there is room for further messages after the last delivery. */
@@ -95,15 +94,10 @@ public final class Broadcaster {
         this.lacking = lacking;
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
 
-        this.broadcast = new Broadcast(
-                context.self(),
-                options,
-                (actor, version) -> context.ledger().of(actor).contains(version),
-                members::lag);
-        members.addNeighbourListener(neighbourhood -> {
-            large = neighbourhood.isLarge();
-            handle(new BroadcastEvent.ViewChanged(neighbourhood.routes()));
-        });
+        this.broadcast = new Broadcast(context.self(), options, (actor, version) -> context.ledger()
+                .of(actor)
+                .contains(version));
+        members.addNeighbourListener(neighbourhood -> handle(new BroadcastEvent.ViewChanged(neighbourhood.routes())));
     }
 
     /**
@@ -196,14 +190,13 @@ public final class Broadcaster {
                     .map(VersionPart::actor)
                     .distinct()
                     .forEach(lacking);
-            if (large) {
-                // The rest of the tree would not hear of these versions. A head is forwarded once its version has come
-                // from the author.
-                changes.parts().stream()
-                        .filter(part -> !left.contains(part) && !part.actor().equals(from.actorId()))
-                        .forEach(part -> handle(new BroadcastEvent.Received(
-                                from.actorId(), from.address(), new VersionHead(part.actor(), part.version()))));
-            }
+
+            // The rest of the tree would not hear of these versions. A head is forwarded once its version has come
+            // from the author.
+            changes.parts().stream()
+                    .filter(part -> !left.contains(part) && !part.actor().equals(from.actorId()))
+                    .forEach(part -> handle(new BroadcastEvent.Received(
+                            from.actorId(), from.address(), new VersionHead(part.actor(), part.version()))));
         }
         return admitted;
     }

@@ -50,8 +50,8 @@ public interface MemberView {
     /** Registers a listener. Listeners are called in the order of their registration, which must end before the node starts. */
     void addListener(Listener listener);
 
-    /** Returns the longest recent wait of the event loop for a processor, in nanoseconds. On the event loop. */
-    long lag();
+    /** Returns the factor by which periodic work slows down while this node is short of processor time. On the event loop. */
+    double healthMultiplier();
 
     Neighbourhood neighbourhood();
 

@@ -14,10 +14,4 @@ import org.jspecify.annotations.Nullable;
  *     member. Nodes may disagree about it without harm. Null in a small cluster, where each node has that contact
  */
 public record Neighbourhood(
-        Set<ActorId> members, Routes routes, @Nullable ActorId coordinator) {
-
-    /** Returns whether the cluster has too many members for a link between each pair. */
-    public boolean isLarge() {
-        return coordinator != null;
-    }
-}
+        Set<ActorId> members, Routes routes, @Nullable ActorId coordinator) {}

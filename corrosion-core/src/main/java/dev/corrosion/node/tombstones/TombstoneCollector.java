@@ -360,9 +360,7 @@ public final class TombstoneCollector {
         // A current node without a horizon has none to learn. Fetching instead would take long over the many hops of a
         // large cluster.
         return rule.admits(from, ledger::snapshot)
-                || (members.neighbourhood().isLarge()
-                        && rule.horizon().isNone()
-                        && listener().isCurrent());
+                || (rule.horizon().isNone() && listener().isCurrent());
     }
 
     /** Returns the problem that an operator must solve, if there is one. */

@@ -187,25 +187,22 @@ public record CorrosionProperties(
      *     the same preset on all nodes.
      * @param smallProbeInterval Interval between probes in clusters of at most 16 members. Each probe checks one
      *     member.
-     * @param probeInterval Time that a probe has for its answer in clusters of more than 16 members. A member that answers is probed after four times this.
+     * @param probeInterval Time for two attempts of a probe. In clusters of more than 16 members, a member that answers is probed after four times this.
      * @param maxProbeInterval Maximum interval between probes in large clusters.
      * @param probeTimeout Time to wait for the answer to a probe if the round-trip time is not known.
      * @param probeSlack Time to wait for the answer to a probe in addition to three round trips, if the round-trip time
      *     is known.
      * @param maxProbeTimeout Maximum time to wait for the answer to a probe, however long the round trip is.
      * @param indirectProbes Number of members that are asked to probe a member that has not answered.
-     * @param maxHealthMultiplier Maximum factor by which a node extends its probe intervals and timeouts while its own
-     *     health is in doubt.
+     * @param maxHealthMultiplier Maximum factor by which a node extends its intervals and timeouts while it is short of processor time.
      * @param minSuspicion Minimum time for a suspect to refute the suspicion before it is declared down.
      * @param suspicionMultiplier Time for a suspect to refute the suspicion, as a number of probe intervals. Multiplied
      *     by log10 of the cluster size, and at least min-suspicion.
-     * @param suspicionStretch Factor by which the time to refute a suspicion is extended while no other member confirms
-     *     the suspicion.
-     * @param confirmations Number of other members that have to confirm a suspicion, each by a failed probe of its own,
-     *     before the time to refute it is no longer extended.
-     * @param retransmitMultiplier Number of times that a node sends each membership update in clusters of at most 16 members, multiplied by log10 of the cluster size.
+     * @param suspicionStretch Maximum factor by which the time to refute a suspicion is extended for a member that has refuted earlier ones.
+     * @param confirmations Number of further accusers of a suspect that are passed on, at least one.
+     * @param retransmitMultiplier Has no effect, since each update is sent once to each neighbour.
      * @param gossipInterval Interval between gossip messages while there are membership updates to send.
-     * @param gossipFanout Number of members that receive each gossip message in clusters of at most 16 members.
+     * @param gossipFanout Has no effect, since updates go to the neighbours.
      * @param compareInterval Interval between comparisons of the member list with another member, each with an attempt
      *     to reach a member that is down. Grows with log2 of the cluster size above 64 members.
      * @param retention Time to remember members that are down or have left.

@@ -61,7 +61,7 @@ final class SimulatedCluster {
         }
 
         private Broadcast machine() {
-            return new Broadcast(place.id(), broadcastOptions, this::holds, () -> 0);
+            return new Broadcast(place.id(), broadcastOptions, this::holds);
         }
 
         private boolean holds(ActorId actor, long version) {
