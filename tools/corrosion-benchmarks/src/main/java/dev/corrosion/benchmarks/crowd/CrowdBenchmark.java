@@ -28,9 +28,10 @@ import org.springframework.util.StringUtils;
 public final class CrowdBenchmark {
 
     public static final String HELP = """
-            crowd: measures many nodes with QUIC on loopback: their start, idle cost and writes, and a killed quarter.
+            crowd: measures many nodes with QUIC on loopback: their start, idle cost and writes, and the death of one of four zones.
 
               --nodes N        number of nodes, a multiple of 4 (default 48)
+              --regions N      regions, with round trips of up to 266 ms between them; more than one needs Linux (default 1)
               --writes N       writes before and after the kill, one a second (default 60)
               --idle N         seconds of the idle measurement, and of the pause before it (default 20)
               --jvm OPTIONS    options of the four processes (default -Xmx4g -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
@@ -41,12 +42,17 @@ public final class CrowdBenchmark {
             """;
 
     private static final int PROCESSES = 4;
+
+    /** Writes in the seconds in which no member can be down yet. */
+    private static final int WRITES_AT_DEATH = 3;
+
     private static final int SEED_NODES = 3;
     private static final int CONSUL_SERVERS = 3;
     private static final Duration PATIENCE = Duration.ofMinutes(15);
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     private final int nodes;
+    private final int regions;
     private final int writes;
     private final int idleSeconds;
     private final List<String> jvm;
@@ -55,6 +61,7 @@ public final class CrowdBenchmark {
 
     public CrowdBenchmark(Arguments given, Report report) {
         this.nodes = given.number("--nodes", 48, PROCESSES * SEED_NODES, 4000);
+        this.regions = given.number("--regions", 1, 1, 250);
         this.writes = given.number("--writes", 60, 1, 3600);
         this.idleSeconds = given.number("--idle", 20, 1, 3600);
         this.jvm = given.words("--jvm", List.of("-Xmx4g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
@@ -95,24 +102,33 @@ public final class CrowdBenchmark {
             measureCost("", group::usage);
             List<NodeProcess> running = new ArrayList<>(
                     IntStream.range(0, PROCESSES).mapToObj(group::node).toList());
-            write("writes", running);
+            write(writes, running);
+            printLatencies("writes", writes, running);
 
             long killed = System.nanoTime();
             running.remove(PROCESSES - 1).kill();
+            write(WRITES_AT_DEATH, running);
             awaitMembers(running);
             report.elapsed("killed quarter down", killed);
+            printLatencies("writes at the death", WRITES_AT_DEATH, running);
 
             long restarted = System.nanoTime();
             NodeProcess replacement = group.start("replacement", PROCESSES, CrowdNodes.COMMAND);
             running.add(replacement);
+            replacement.ask(regionsOf(PROCESSES - 1), PATIENCE);
             replacement.ask(fill, PATIENCE);
             long lastStarted = System.nanoTime();
-            replacement.ask("rows " + writes, PATIENCE);
+            replacement.ask("rows " + (writes + WRITES_AT_DEATH), PATIENCE);
             awaitMembers(running);
             report.elapsed("quarter replaced", restarted);
             report.elapsed("quarter replaced, from its last start", lastStarted);
-            write("writes after the replacement", running);
+            write(writes, running);
+            printLatencies("writes after the replacement", writes, running);
         }
+    }
+
+    private String regionsOf(int process) {
+        return "regions " + regions + " " + process * nodes / PROCESSES;
     }
 
     /** Forms the cluster, and returns the request that fills a process with nodes. */
@@ -120,6 +136,7 @@ public final class CrowdBenchmark {
         long begun = System.nanoTime();
         for (int i = 0; i < PROCESSES; i++) {
             group.startNode(i, CrowdNodes.COMMAND).requireSameClock(PATIENCE);
+            group.ask(i, regionsOf(i));
         }
         String first = group.ask(0, "fill 1 " + group.secret());
         String seeds = group.ask(0, "fill " + SEED_NODES + " " + group.secret() + " " + first);
@@ -157,15 +174,18 @@ public final class CrowdBenchmark {
         return packets.find() ? Double.parseDouble(packets.group(1)) : Double.NaN;
     }
 
-    private void write(String name, List<NodeProcess> running) {
+    private void write(int count, List<NodeProcess> running) {
         long begun = System.nanoTime();
-        for (int i = 0; i < writes; i++) {
-            running.get(i % PROCESSES).ask("write", PATIENCE);
+        for (int i = 0; i < count; i++) {
+            running.get(i % running.size()).ask("write", PATIENCE);
             Nodes.sleepUntil(begun + (i + 1) * SECOND);
         }
+    }
+
+    private void printLatencies(String name, int count, List<NodeProcess> running) {
         long[] nanos = running.stream()
                 .flatMap(process -> Arrays.stream(
-                        process.ask("latencies " + writes, PATIENCE).split(" ", -1)))
+                        process.ask("latencies " + count, PATIENCE).split(" ", -1)))
                 .mapToLong(Long::parseLong)
                 .toArray();
         report.line(name + ".events", "%d", nanos.length);

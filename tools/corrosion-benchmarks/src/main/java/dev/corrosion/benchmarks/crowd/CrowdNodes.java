@@ -1,12 +1,14 @@
 package dev.corrosion.benchmarks.crowd;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.benchmarks.support.Answers;
 import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.benchmarks.support.Usage;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A process with many nodes, each of which has a subscriber. */
 public final class CrowdNodes implements Answers.Answerer {
@@ -39,14 +42,18 @@ public final class CrowdNodes implements Answers.Answerer {
     /** Rows from before the start of this process arrive with the first copy, and are not measured. */
     private final long measuredFrom = System.nanoTime();
 
+    private @Nullable RegionDelays delays;
+    private int firstNumber;
+
     public CrowdNodes(Path directory) {
         this.directory = directory;
     }
 
     @Override
-    public String answer(String question, List<String> words) throws InterruptedException {
+    public String answer(String question, List<String> words) throws IOException, InterruptedException {
         return switch (question) {
             case "fill" -> fill(Integer.parseInt(words.get(0)), words.subList(1, words.size()));
+            case "regions" -> spread(Integer.parseInt(words.get(0)), Integer.parseInt(words.get(1)));
             case "members" -> awaitCount(PRESENT, Integer.parseInt(words.get(0)));
             case "rows" -> awaitCount("note", Integer.parseInt(words.get(0)));
             case "write" -> write();
@@ -56,12 +63,21 @@ public final class CrowdNodes implements Answers.Answerer {
         };
     }
 
+    private String spread(int regions, int first) throws IOException {
+        delays = regions > 1 ? new RegionDelays(regions) : null;
+        firstNumber = first;
+        return "ok";
+    }
+
     /** Opens nodes until there are this many, and returns their addresses. */
-    private String fill(int count, List<String> secretAndSeeds) {
+    private String fill(int count, List<String> secretAndSeeds) throws IOException {
         while (nodes.size() < count) {
-            Corrosion node =
-                    Corrosion.open(Nodes.options(directory.resolve("node-" + nodes.size()), SCHEMA, secretAndSeeds)
-                            .build());
+            CorrosionOptions.Builder options =
+                    Nodes.options(directory.resolve("node-" + nodes.size()), SCHEMA, secretAndSeeds);
+            if (delays != null) {
+                delays.place(options, firstNumber + nodes.size());
+            }
+            Corrosion node = Corrosion.open(options.build());
             node.subscribe(Statement.of("SELECT id, written_at FROM note"), SubscriptionOptions.DEFAULT)
                     .ofType(SubscriptionEvent.RowChange.class)
                     .map(change -> change.row().getLong("written_at"))

@@ -22,6 +22,9 @@ class CrowdBenchmarkTest {
 
         assertThat(status).isZero();
         assertThat(out.toString(StandardCharsets.UTF_8).lines())
-                .contains("writes.events: 60", "writes after the replacement.events: 60");
+                .contains(
+                        "writes.events: 60",
+                        "writes at the death.events: 45",
+                        "writes after the replacement.events: 60");
     }
 }
