@@ -128,9 +128,14 @@ final class ContextRestarter implements ApplicationListener<ApplicationEvent>, S
         return !checks.isDisposed();
     }
 
+    /** The node depends on this bean, so Spring would stop the node and its users as early as this bean. */
+    @Override
+    public int getPhase() {
+        return Integer.MIN_VALUE;
+    }
+
     /** Polls, since a thread without memory cannot notify anybody. */
     private void check(RecoveryPolicy policy) {
-
         Throwable failure = nodes.stream()
                 .flatMap(node -> node.threadFailure().stream())
                 .findFirst()
