@@ -45,7 +45,7 @@ class PartialFailureTest {
         DEAF(1, 5, 0),
         LOSSY(1, 5, 0),
         FLAPPING(1, 5, 0),
-        MOST_DIE(10, 20, 0);
+        MOST_DIE(11, 20, 0);
 
         final double writeSeconds;
         final double downSeconds;
