@@ -15,6 +15,9 @@ public record SwimConfig(MembershipOptions options, int maxPacketBytes) {
     /** Round trips allowed for a direct ack: opening a link takes two, the ping one. */
     public static final int ROUND_TRIPS = 3;
 
+    /** Length of a probe in attempts: four, of which the last counts twice. */
+    private static final int PROBE_UNITS = 5;
+
     /** Periods between two probes of a successor that answers. */
     private static final int WATCH_PERIODS = 4;
 
@@ -59,12 +62,14 @@ public record SwimConfig(MembershipOptions options, int maxPacketBytes) {
                         options.maxProbeTimeout().toNanos());
     }
 
-    /** Returns the timeout of a confirmed suspicion: {@code multiplier * log10(n) * probeInterval}. */
+    /** Returns the timeout of a confirmed suspicion: {@code multiplier * log10(n) * probeInterval}, less the time of the probe. */
     long suspicionNanos(int members) {
         double time = options.suspicionMultiplier()
                 * Math.max(1, log10(members))
                 * options.probeInterval().toNanos();
-        return Math.max((long) time, options.minSuspicion().toNanos());
+        return Math.max(
+                (long) time - PROBE_UNITS * options.probeInterval().toNanos() / 2,
+                options.minSuspicion().toNanos());
     }
 
     /** Returns {@code compareInterval * (log2(n) - 5)} from 64 members on. */
