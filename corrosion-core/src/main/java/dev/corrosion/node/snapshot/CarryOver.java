@@ -24,9 +24,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Brings what only a damaged database has into the one that has replaced it, after that has caught up. The rows are decided as after a
- * snapshot (G5), but are all recorded in a new version of this node: a part of their own version may be unreadable, while a node that
- * is away has all of it. Used once, on the writer thread.
+ * Copies the rows that only a damaged database has into the database that replaces it, once the latter has caught up.
+ * {@link RowTransferRule} decides which rows are copied, as after a snapshot (G5). Used once, on the writer thread.
+ *
+ * <p>All rows are recorded in a new version of this node. Their original version may be partly unreadable here, while
+ * an absent node has all of it.
  */
 public final class CarryOver implements WriteTask<CarryOver.Result> {
 
@@ -111,7 +113,7 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
             this.present = present;
             this.saved = saved;
             Map<ActorId, ActorVersions> holds = rows.holds();
-            // Without its ledger, it must be assumed to have had all rows that the cluster has ever had.
+            // If the ledger of the damaged database is unreadable, assume that it had every version of the cluster.
             TransferSide here =
                     new TransferSide(damaged, rows.tables(), holds == null ? there.holds() : holds, rows.horizon());
             this.behind = holds == null || !there.horizon().isPassedBy(holds, here.horizon());
@@ -139,7 +141,7 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
             }
         }
 
-        /** The cluster has intact values of these. */
+        /** Removes the cells whose versions the new database has, since it got intact values for them from peers. */
         private Found withoutKnownCells(Found row) {
             Map<String, Cell> cells = new TreeMap<>(row.cells());
             cells.values().removeIf(cell -> there.holds(cell.origin()));

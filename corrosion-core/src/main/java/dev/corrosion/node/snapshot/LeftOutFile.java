@@ -29,9 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the rows that a snapshot has left out into a SQLite file, which {@code corrosion restore --table} reads like a
- * backup. Its tables have no constraints, so they take any row, and both rows if two sides lose values under one key.
- * Rows of tables whose key columns are unknown are stored as parked changes. The file is created with the first row.
+ * Writes the rows that the installation of a snapshot discards into a SQLite file, which {@code corrosion restore
+ * --table} reads like a backup. The file is created with the first row.
+ *
+ * <p>Its tables have no constraints, so they accept any row, and two rows with one key if both databases lose values.
+ * If the key columns of a table are unknown, its rows are stored as parked changes.
  */
 final class LeftOutFile implements AutoCloseable {
 
@@ -52,7 +54,7 @@ final class LeftOutFile implements AutoCloseable {
     private long rows;
 
     /**
-     * What a file has.
+     * Describes the content of a file.
      *
      * @param database name of the named database that it belongs to; null for the global one
      */
@@ -122,7 +124,10 @@ final class LeftOutFile implements AutoCloseable {
         return names;
     }
 
-    /** SQLite reports an expression without its parentheses, and takes a name for a text only without them. */
+    /**
+     * Puts a default expression back into the parentheses that SQLite omits when it reports it. A single token stays
+     * bare, since SQLite reads a name as a text only without parentheses.
+     */
     private static String defaultValue(String sql) {
         return SqlTokenizer.tokenize(sql).size() == 1 ? sql : "(" + sql + "\n)";
     }

@@ -28,11 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers the versions that a peer's snapshot lacks into that snapshot, whoever has written them. Inside a transaction
- * of the snapshot.
+ * Copies the versions that this node has and a peer's snapshot lacks into the snapshot, whoever has written them. Runs
+ * inside a transaction of the snapshot.
  *
- * <p>A node that has missed no deletion transfers them unchanged. Otherwise {@link RowTransferRule} decides about each row,
- * and the rows that it raises are recorded anew in one version of this node. Rows that are lost go to a {@link LeftOutFile}.
+ * <p>A node that has missed no deletion copies them unchanged. Otherwise {@link RowTransferRule} decides about each
+ * row. Rows that need a higher causal length are recorded in one new version of this node, and discarded rows go to a
+ * {@link LeftOutFile}.
  */
 public final class LocalChangesTransfer implements AutoCloseable {
 
@@ -101,7 +102,10 @@ public final class LocalChangesTransfer implements AutoCloseable {
         return new Result(leftOut.rows(), recorded);
     }
 
-    /** Their tombstones are gone, so they are deleted again. */
+    /**
+     * Finds the rows of the snapshot that this node has deleted. Their tombstones have been collected, so the deletions
+     * must be recorded again.
+     */
     private void findRowsDeletedHere() throws SQLException {
         try (ChangeReader reader = ChangeReader.of(there.connection(), there.tables())) {
             for (Map.Entry<ActorId, ActorVersions> actor : there.holds().entrySet()) {
@@ -151,7 +155,10 @@ public final class LocalChangesTransfer implements AutoCloseable {
         update.publish();
     }
 
-    /** Actors of which nothing is left must not return to the ledgers of a cluster that has forgotten them (G4). */
+    /**
+     * Returns whether an actor has no changes left, and the snapshot's cluster may have removed it from its ledgers.
+     * The transfer must not add such an actor again (G4).
+     */
     private boolean isForgotten(ChangeReader reader, ActorId actor) throws SQLException {
         return there.horizon().mayHaveForgottenActors()
                 && !there.holds().containsKey(actor)
@@ -189,7 +196,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
         return brought;
     }
 
-    /** Returns the runs of changes that belong to one row. */
+    /** Groups consecutive changes of the same row. */
     private static List<List<Change>> byRow(List<Change> changes) {
         List<List<Change>> rows = new ArrayList<>();
         for (int from = 0, to = 0; from < changes.size(); from = to) {
@@ -204,7 +211,10 @@ public final class LocalChangesTransfer implements AutoCloseable {
         return rows;
     }
 
-    /** Returns the changes that are merged as they are. A row is decided before the first of them reaches the snapshot. */
+    /**
+     * Returns the changes that can be merged unchanged. The decision about a row is made before any of its changes
+     * reaches the snapshot.
+     */
     private List<Change> admissible(List<Change> changes) throws SQLException {
         List<Change> admissible = new ArrayList<>();
         for (List<Change> run : byRow(changes)) {
@@ -230,7 +240,10 @@ public final class LocalChangesTransfer implements AutoCloseable {
         return row;
     }
 
-    /** Lists the rows without a sentinel whose updates may take the place of their insert, and returns all changes. */
+    /**
+     * Lists the updated rows that have no sentinel, the record of a row's creation. Updates may overwrite every trace
+     * of their insert, which {@link #keepCreations} must preserve. Returns all changes.
+     */
     private List<Change> listUpdated(List<Change> changes) throws SQLException {
         for (Change change : changes) {
             if (change.cl() == 1 && change.colVersion() > 1) {
@@ -283,7 +296,10 @@ public final class LocalChangesTransfer implements AutoCloseable {
         return seq == 0 ? 0 : version;
     }
 
-    /** Keeps new rows recognizable, since another snapshot may follow before any peer has them. */
+    /**
+     * Preserves which version has inserted each row. If this node installs another snapshot before a peer has these
+     * rows, that version shows that they are new, and not deleted by the cluster.
+     */
     private void keepCreations() throws SQLException {
         String withoutSentinel = "cl = 1 AND decision = " + UNCHANGED;
         for (Row row = next(withoutSentinel, null); row != null; row = next(withoutSentinel, row)) {

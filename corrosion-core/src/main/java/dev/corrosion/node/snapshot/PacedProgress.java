@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leaves others most of a processor and of the disk while a copy is written: it rests twice as long as it works, and is
- * flushed in small parts, since commits would have to wait behind a large one. One thread.
+ * Throttles the writing of a copy, so that the node keeps most of the processor and the disk. The thread sleeps twice
+ * as long as it works. It flushes the file in small parts, since commits would wait behind a large flush. Used by one
+ * thread.
  */
 final class PacedProgress implements CopyProgress, AutoCloseable {
 

@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what becomes of a row when a node that may have missed deletions takes over a snapshot (G5). Free of SQLite;
- * docs/internals/sync.md explains the reasons.
+ * Decides whether a local row is merged, dropped or raised when a node that may have missed deletions installs a
+ * snapshot (G5). To <em>raise</em> a row is to record it again with a causal length above that of all collected
+ * tombstones, so that no old deletion applies to it. Free of SQLite; docs/internals/sync.md explains the reasons.
  *
  * <p>Several nodes may bring the same versions, and decide differently about a row. They converge nevertheless, because a
  * node changes a causal length only in a new version of its own.
@@ -69,7 +70,8 @@ final class RowTransferRule {
         if (theirs.lives()) {
             return UNCHANGED;
         }
-        // A tombstone does not tell who has created its row. It is raised only to meet a copy that another node raises.
+        // A tombstone does not say who created its row, so it cannot be recognized as new. It is raised only if another
+        // node may raise a live copy of the row, which the tombstone must still delete.
         if (mine.lives() ? isNewTo(there, mine) : strangers && shared) {
             long deleted = 1 - mine.cl() % 2;
             long shifted = mine.cl() - deleted + Math.max(0, there.floor(table) - here.floor(table));
@@ -82,7 +84,9 @@ final class RowTransferRule {
         return mine.cl() > there.floor(table) || (!mine.lives() && theirs.cl() > 0) ? UNCHANGED : DROPPED;
     }
 
-    /** Returns whether another node has raised the row, and this node's changes belong to that life or follow it. */
+    /**
+     * Returns whether another node has raised the row, and this node has updated, deleted or reinserted that same row.
+     */
     private boolean continuesRaisedRow(String table, Found mine, Found theirs) {
         long from = raisedFrom(theirs);
         if (from == 0 || firstLength(mine) < from) {
@@ -117,13 +121,13 @@ final class RowTransferRule {
                 : new Origin(ActorId.parse(raised.group(3)), Long.parseLong(raised.group(4)), raised.group(1));
     }
 
-    /** Returns whether a row was raised, and a side has had it before that. */
+    /** Returns whether the row was raised, and this database has the version that first inserted it. */
     private static boolean hasSeenFirstLife(TransferSide side, Found row) {
         Origin first = firstCreation(row);
         return raisedFrom(row) > 0 && first != null && side.holds(first);
     }
 
-    /** Returns whether this node's side may have deleted the row of a change of the snapshot. */
+    /** Returns whether this node's cluster may have deleted the row that a change in the snapshot belongs to. */
     boolean mayBeDeletedHere(Change change) {
         return change.cl() <= here.floor(change.table())
                 || RAISED.matcher(change.ts()).matches();
@@ -134,7 +138,7 @@ final class RowTransferRule {
         return from == 0 ? row.cl() : from;
     }
 
-    /** Returns whether this node's side may have deleted a row of the snapshot, and dropped its tombstone. */
+    /** Returns whether this node's cluster may have deleted a row of the snapshot, and collected its tombstone. */
     boolean isDeletedHere(String table, Found mine, Found theirs) {
         return theirs.lives()
                 && (hasSeenFirstLife(here, theirs) ? firstLength(theirs) : theirs.cl()) <= here.floor(table)
@@ -159,7 +163,10 @@ final class RowTransferRule {
                 && row.writers().stream().noneMatch(writer -> mayHaveSeen(side, writer));
     }
 
-    /** An actor is forgotten three generations after its last write at the earliest (G4). */
+    /**
+     * Returns whether a database may have applied this transaction. If its ledger lacks the author, it may have
+     * forgotten the author, but only three generations after the author's last write or later (G4).
+     */
     private boolean mayHaveSeen(TransferSide side, Origin origin) {
         if (side.holds().containsKey(origin.actor()) || origin.actor().equals(self)) {
             return side.holds(origin);

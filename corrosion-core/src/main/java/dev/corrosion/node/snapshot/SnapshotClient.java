@@ -124,8 +124,8 @@ public final class SnapshotClient {
     }
 
     /**
-     * Returns whether a transfer ended recently. The snapshot of a much smaller database does not count: its peer had
-     * itself just joined.
+     * Returns whether the next transfer must wait because one ended recently. It need not wait if the last snapshot was
+     * much smaller than this one, since that came from a peer that had just joined itself.
      *
      * @param peerBytes size of the database that would be fetched
      */

@@ -124,8 +124,8 @@ final class SnapshotDatabase implements AutoCloseable {
     }
 
     /**
-     * Prepares a snapshot of this node for an earlier version, which refuses to migrate a kept table to its own
-     * declaration but merges parked changes.
+     * Prepares a snapshot for a peer with an earlier release of Corrosion. That peer cannot migrate kept tables, which
+     * this node stores but no longer declares, so their rows become parked changes, which it can merge.
      */
     static void parkKeptTables(Path file) throws SQLException {
         try (Connection connection = DatabaseBackup.openExclusive(file)) {
@@ -140,7 +140,7 @@ final class SnapshotDatabase implements AutoCloseable {
         return PlainSql.texts(connection, UNREPLICATED);
     }
 
-    /** Copies the entry that says which named database a file belongs to. Earlier versions do not write it. */
+    /** Copies the entry that says which named database a file belongs to. Earlier releases do not write it. */
     static void copyDatabaseName(Connection from, Connection to) throws SQLException {
         for (String name : PlainSql.texts(from, "SELECT value FROM __corrosion_meta WHERE name = 'database'")) {
             PlainSql.update(to, "INSERT OR REPLACE INTO __corrosion_meta VALUES ('database', ?)", name);

@@ -140,13 +140,17 @@ public final class SnapshotFiles implements AutoCloseable {
         return null;
     }
 
-    /** A snapshot is good for its first transfer in any case, or a slow one might never be used. */
+    /**
+     * Returns whether a new transfer may use this snapshot. The first transfer ignores a change of the basis (see
+     * {@link #require}), since a snapshot that takes long to write might otherwise never be used.
+     */
     private boolean isFresh(Copy copy) {
         return loop.now() - copy.madeAt < FRESH.toNanos() && (!copy.taken || copy.basis.equals(basis));
     }
 
     /**
-     * Sets what a snapshot must have been made under to be shared with further peers.
+     * Sets the basis of snapshots: the state of tombstone collection. A snapshot is shared with further peers only
+     * while the basis equals the one with which it was written.
      *
      * @param now any value that can be compared; null to let peers wait
      */

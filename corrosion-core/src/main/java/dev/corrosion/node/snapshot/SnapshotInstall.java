@@ -135,7 +135,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         return result;
     }
 
-    /** Gives the snapshot what belongs to this node, and the tables that it keeps. */
+    /** Copies this node's own state into the snapshot, with the tables that it stores but no longer declares. */
     private boolean adopt(Connection connection, Connection offline) throws SQLException {
         Replica prepared = copy.replica();
         prepared.own().advanceTo(offline, replica.own().version());
@@ -156,7 +156,8 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         TransferSide here = new TransferSide(
                 connection, replica.tables(), new TreeMap<>(context.committedVersions()), tombstones.horizon());
         boolean onlyWriter = Set.of(context.self()).containsAll(writers(here.holds()));
-        // What a cluster of one has collected concerns only those who have had its rows.
+        // If only this node has written here, and the peer has none of its versions, the peer cannot have missed a
+        // deletion. This node's horizon is then irrelevant.
         Horizon horizon = onlyWriter && copy.own().applied().isEmpty() ? Horizon.NONE : here.horizon();
         boolean behind = !there.horizon().isPassedBy(here.holds(), horizon);
         boolean ahead = !horizon.isPassedBy(there.holds(), there.horizon());
@@ -188,7 +189,10 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
                 .collect(Collectors.toSet());
     }
 
-    /** Continues the epoch of the peer, which has a point that the copy includes, unless it had just begun. */
+    /**
+     * Continues the peer's round of tombstone collection (its epoch), so that replacing nodes does not delay
+     * collection. Starts a new round if the peer's covers at most one actor, or began in the future by this clock.
+     */
     private void keepEpoch(Tombstones there) throws SQLException {
         Tombstones.Epoch epoch = there.epoch();
         if (epoch.passed().size() <= 1 || epoch.startedAt() > clock.millis()) {

@@ -28,8 +28,8 @@ public record SnapshotPolicy(long moreVersions, long moreBytes, long farVersions
             new SnapshotPolicy(10_000, 16L << 20, 200_000, OwnActor.MAX_SKIPPED_VERSIONS);
 
     /**
-     * Divides {@link #moreBytes} for a node that is joining. A snapshot of 10 MB is in place after 1 to 2 s, the same rows one by
-     * one after 4 to 7 s. The limit is an estimate from that.
+     * A joining node fetches a snapshot at {@link #moreBytes} divided by this. The value is an estimate: a snapshot of
+     * 10 MB is installed after 1 to 2 s, and the same rows one by one take 4 to 7 s.
      */
     private static final int JOINING = 8;
 
@@ -68,8 +68,8 @@ public record SnapshotPolicy(long moreVersions, long moreBytes, long farVersions
     }
 
     /**
-     * Returns whether a node that is joining still is after a comparison. A peer that has no more than an empty node, such as one
-     * that is joining as well, says nothing about the others.
+     * Returns whether a joining node still counts as joining after it has compared itself with a peer. An empty node
+     * does so if the peer has nothing either, since that peer may be joining too.
      *
      * @param empty whether this node has nothing of others yet
      * @param peerBytes size of the peer's database; 0 if the peer has nothing that this node lacks

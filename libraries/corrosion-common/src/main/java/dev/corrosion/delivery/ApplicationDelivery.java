@@ -19,13 +19,16 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
 /**
- * Runs a {@link SharedDelivery} under the name that {@link Names} gives it, and moves it when that changes: when the last instance
- * of an earlier version has gone, or when two applications that have claimed a name learn of each other.
+ * Runs a {@link SharedDelivery} under the name that {@link Names} chooses, and restarts it when that name changes. That
+ * happens when the last instance without an application name has gone, or when two applications find that both have
+ * claimed the name.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // each outcome is handled on the thread of the node
 public final class ApplicationDelivery {
 
-    /** Time in which the witness reports what happened before the listener followed the result. */
+    /**
+     * Time for which the {@link Witness} keeps running after the listener has subscribed, to report earlier changes.
+     */
     private static final Duration OVERLAP = Duration.ofSeconds(1);
 
     private final DeliveryNode node;
@@ -44,7 +47,7 @@ public final class ApplicationDelivery {
     private @Nullable List<Member> members;
     private boolean isDiscovering = true;
 
-    /** Whether a write, a stop or a pause is under way, after which it decides again. */
+    /** Whether a write, a stop or a pause is under way. The name is chosen again when it ends. */
     private boolean isBusy;
 
     private boolean hasSettled;
@@ -53,7 +56,7 @@ public final class ApplicationDelivery {
     private volatile @Nullable SharedDelivery running;
     private volatile @Nullable String name;
 
-    /** Name according to what this node knows, before the listener runs. */
+    /** Name that the listener will probably get, judged by the data that this node has so far. */
     private volatile String likelyName;
 
     private final class Table implements ResultFeed.Listener {
@@ -187,8 +190,9 @@ public final class ApplicationDelivery {
     }
 
     /**
-     * Claims the plain name, or leaves it to nameless instances that belong to another application. The only evidence
-     * of that is the name of their nodes, which by default is that of their application.
+     * Claims the listener's name for this application, unless instances without an application name use it and belong
+     * to another application. Only the names of their nodes show that, since a node is named after its application by
+     * default.
      */
     private void claim(Names names, List<Member> known) {
         List<Row> others = names.isDoubtful() ? live(known) : List.of();
@@ -234,7 +238,7 @@ public final class ApplicationDelivery {
         return live;
     }
 
-    /** Starts the listener under the wanted name, once the notes or marks that this needs are written. */
+    /** Starts the listener under the wanted name, after noting its use of the name or copying its progress there. */
     private void enter(Names names, String wanted, List<Row> others, boolean hasMembers) {
         Runnable start = () -> {
             if (!names.ownsPlainName()) {
@@ -245,7 +249,7 @@ public final class ApplicationDelivery {
             run(names.under(wanted));
         };
         if (!wanted.equals(names.plain())) {
-            // Calls of this application that are under way there must end first, and leave their marks.
+            // Instances of this application that still use the plain name must first finish and record their calls.
             String tag = Names.tag(options.group());
             if (others.stream()
                     .noneMatch(other -> String.valueOf(other.get("run")).endsWith(tag))) {
@@ -328,7 +332,7 @@ public final class ApplicationDelivery {
                 }));
     }
 
-    /** Completes when it sees the rows that enter and leave the result, though it may not deliver them yet. */
+    /** Completes when rows that enter and leave the result are noticed, which may be before deliveries begin. */
     public CompletionStage<Void> watching() {
         return witness.watching();
     }
@@ -338,12 +342,12 @@ public final class ApplicationDelivery {
         return options.group().isEmpty() ? options.name() : name;
     }
 
-    /** Completes when the first deployment lies in the past, so that no row is skipped that is written from then on. */
+    /** Completes when a first deployment has finished skipping rows. No row that is written later is skipped. */
     public CompletionStage<Void> begun() {
         return begun;
     }
 
-    /** Returns the number of rows that wait for any instance, as this one knows. Thread-safe. */
+    /** Returns the number of rows that wait for a call on any instance, as far as this one knows. Thread-safe. */
     public int waiting() {
         SharedDelivery present = running;
         return present == null ? 0 : present.waiting();

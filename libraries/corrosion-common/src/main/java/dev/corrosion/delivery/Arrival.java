@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Arrival {
 
-    /** State in which it entered. */
+    /** Hash of the values with which the row entered the result; see {@link RowState}. */
     final long first;
 
     /**
@@ -26,10 +26,10 @@ final class Arrival {
     /** Whether the row has belonged to this instance ever since, so that no other one has handled it. */
     boolean isOwn;
 
-    /** Whether it may be an old change that was handled across a partition, and whose receipt is still on its way. */
+    /** Whether the other side of a partition may have handled this change, and its record of that is still to come. */
     boolean isLate;
 
-    /** Whether it waits to be stored. */
+    /** Whether the row is queued in {@link Departures}, to be saved in the database. */
     boolean isQueued;
 
     boolean isStored;
@@ -41,7 +41,7 @@ final class Arrival {
         this.state = state;
     }
 
-    /** Returns the states of which a mark or a receipt shows that it has been handled. */
+    /** Returns the row's first and latest state. If either is recorded as handled, the row needs no INSERT. */
     List<Long> states() {
         return List.of(first, state);
     }

@@ -76,7 +76,7 @@ final class Backlog {
             new PriorityQueue<>(Comparator.comparingLong(Delayed::until).thenComparingLong(Delayed::order));
     private final Comparisons comparisons = new Comparisons();
 
-    /** Rows of this instance whose marks in the database are to be replaced by those for the present query. */
+    /** Rows of this instance that were recorded as handled under another query, and whose records must be rewritten. */
     private final ArrayDeque<BacklogRow> stale = new ArrayDeque<>();
 
     private Assignment assignment = Assignment.NOTHING;
@@ -168,8 +168,8 @@ final class Backlog {
     }
 
     /**
-     * Returns whether the mark shows that this arrival was handled. If the row has been in the result before, the mark
-     * may be left from that time, and then shows nothing.
+     * Returns whether the row's mark, the record of its last call, proves that this arrival was handled. A mark that
+     * may be left from an earlier stay of the row in the result proves nothing.
      */
     private boolean isSettled(BacklogRow entry, Arrival arrival) {
         return entry.isMarked()
@@ -258,7 +258,8 @@ final class Backlog {
             } else {
                 BacklogRow entry = entry(key);
                 entry.isStale = false;
-                // Of the marks that are read at the start, only those without a row may be ahead of the rows.
+                // A mark can replicate faster than the change that it records, so the row gets time to arrive. At the
+                // start that is needed only if the row is missing.
                 mark(entry, state, all && entry.state != RowState.NONE ? 0 : now + GRACE_NANOS);
             }
         });
@@ -295,7 +296,7 @@ final class Backlog {
         update(entry);
     }
 
-    /** Changes a mark by a decision of this instance. */
+    /** Sets the state in which a row counts as handled, when this instance has decided it rather than read it. */
     private void remark(String key, long mark) {
         BacklogRow entry = entry(key);
         entry.notBefore = 0;
@@ -445,7 +446,8 @@ final class Backlog {
         for (BacklogRow entry : List.copyOf(open)) {
             Arrival arrival = entry.arrival;
             if (arrival != null && !assignment.isMine(entry.key)) {
-                // The next owner cannot tell from the tables that a row has entered again: that must still be stored.
+                // The tables do not show the next owner that a handled row has left and returned, so this instance must
+                // still save that.
                 arrival.isOwn &= arrival.isQueued && entry.isMarked();
                 entry.arrival = arrival.isStored ? null : arrival;
             }
@@ -514,7 +516,7 @@ final class Backlog {
         request(entry, entry.request == cause.request() ? null : entry.request);
     }
 
-    /** Returns whether the table may have a request that this work fulfils. */
+    /** Returns whether the table of failures may have a request for this row, which this call fulfils. */
     boolean fulfilsRequest(Work work) {
         Arrival arrival = work.cause().arrival();
         Request since = entry(work.key()).request;

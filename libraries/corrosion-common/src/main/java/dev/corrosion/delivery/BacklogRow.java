@@ -19,18 +19,18 @@ final class BacklogRow {
     /** Latest row, even if it is deleted; null if this instance has never seen it. */
     @Nullable ChangedRow row;
 
-    /** Row to which the mark belongs, while the entry is open. */
+    /** Values that were handled last. They are kept only while the row needs another call. */
     @Nullable ChangedRow handled;
 
-    /** Whether it has changed since it got a mark for another query, whose result may not show it. */
+    /** Whether the row has changed since it was handled under another query, which may not select the change. */
     boolean isChanged;
 
-    /** Whether the database still has the mark for another query. */
+    /** Whether the database still records the row as handled under another query. */
     boolean isStale;
 
     int failures;
 
-    /** Time before which it is not begun; 0 for none. */
+    /** Earliest time of the next call; 0 for no delay. */
     long notBefore;
 
     /**
@@ -49,7 +49,7 @@ final class BacklogRow {
 
     @Nullable Request request;
 
-    /** What was begun, while it is running. */
+    /** The running call for this row; null if there is none. */
     @Nullable Work work;
 
     BacklogRow(String key) {
@@ -65,14 +65,15 @@ final class BacklogRow {
         return mark != RowState.NONE && mark != RowState.LEFT_OUT && mark != RowState.OBSOLETE;
     }
 
-    /** Returns whether it needs a call even if its state equals its mark. */
+    /** Returns whether the row needs a call even if its present values are recorded as handled. */
     boolean isOwed() {
         return arrival != null || request != null;
     }
 
     /**
-     * Returns the next call. The deletion of an earlier time in the result comes first, then a request, then an
-     * arrival, and last the difference between state and mark.
+     * Returns the next call for this row. If several are due, the DELETE for an earlier stay in the result comes first.
+     * Then follow a request from the table of failures, an undelivered INSERT, and last any change since the row was
+     * handled.
      */
     Work next(int query) {
         Arrival owed = arrival;

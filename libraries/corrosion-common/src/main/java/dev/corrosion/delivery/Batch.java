@@ -33,9 +33,9 @@ record Batch(
     record Failure(Work work, String error) {}
 
     /**
-     * {@link Arrival} to store.
+     * Row that still needs its INSERT, and is saved in the table of failures to survive a crash.
      *
-     * @param states states of which a mark or a receipt makes it needless, unless it is this instance's own
+     * @param states the row needs no call if one of these is recorded as handled, unless {@code isOwn}
      * @param reason text of {@link Request}
      * @param waits false if it is listed as failed
      */

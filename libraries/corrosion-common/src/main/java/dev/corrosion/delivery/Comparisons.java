@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tracks the rows whose marks were made for another query, while that query is executed to translate them. Marks that
- * arrive meanwhile wait for the next execution, since the running one may be older than they are.
+ * Tracks the rows that were handled under another query, while that query is executed to see whether they have changed
+ * since. Rows that are added meanwhile wait for the next execution, since the running one may have read older data.
  */
 final class Comparisons {
 
@@ -27,7 +27,7 @@ final class Comparisons {
         return next;
     }
 
-    /** Returns the keys of the rows for which the result of a query holds. */
+    /** Ends the execution of a query, and returns the keys of the rows that waited for it. */
     Set<String> end(int query) {
         Set<String> keys = running.remove(query);
         return keys == null ? Set.of() : keys;

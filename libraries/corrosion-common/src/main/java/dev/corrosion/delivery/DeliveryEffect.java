@@ -4,7 +4,7 @@ import dev.corrosion.ActorId;
 import java.time.Duration;
 import java.util.List;
 
-/** Something to do for {@link DeliveryState}. */
+/** Action that {@link DeliveryState} asks its caller to carry out. */
 sealed interface DeliveryEffect {
 
     /**

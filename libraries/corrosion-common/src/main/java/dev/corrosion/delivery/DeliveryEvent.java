@@ -78,6 +78,6 @@ sealed interface DeliveryEvent {
 
     record TimerFired() implements DeliveryEvent {}
 
-    /** This instance begins nothing any more. */
+    /** This instance is stopping, and must start no further calls. */
     record Stop() implements DeliveryEvent {}
 }

@@ -30,7 +30,7 @@ final class DeliveryLog {
         this.listener = listener;
     }
 
-    /** Takes over the members, whose names are used. */
+    /** Sets the members, so that messages can name them. */
     void members(List<Member> now) {
         members = now;
     }
@@ -207,7 +207,7 @@ final class DeliveryLog {
                 rows);
     }
 
-    /** Reports the name of a listener whose plain name another application has. */
+    /** Logs the name under which a listener is stored when another application has a listener of the same name. */
     void named(Names names, String stored) {
         if (stored.equals(listener)) {
             log.warn(

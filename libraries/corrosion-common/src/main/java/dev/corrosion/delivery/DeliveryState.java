@@ -13,7 +13,7 @@ import java.util.Set;
  */
 final class DeliveryState {
 
-    /** Maximum number of marks for another query that are replaced in a transaction. */
+    /** Maximum number of records of handled rows that one transaction rewrites after a change of the query. */
     private static final int MAX_COPIED = 1000;
 
     /** Time in which a node fetches what it has missed from a member that it has found. */
@@ -27,14 +27,14 @@ final class DeliveryState {
     private final ActorId self;
     private final boolean writesReceipts;
 
-    /** Time until which changes of other nodes may be old ones. */
+    /** Until this time the node is catching up, so changes of other nodes may be old and handled already. */
     private long lateUntil;
 
     private boolean cannotWrite;
     private boolean isOverflowing;
     private Assignment assignment = Assignment.NOTHING;
 
-    /** Whether a partition has just ended, and the marks of the other side are still missing. */
+    /** Whether a partition has just ended, and this node does not know yet which rows the other side has handled. */
     private boolean isBehind;
 
     private boolean isStopping;
@@ -244,7 +244,7 @@ final class DeliveryState {
         return time > now ? time : Backlog.NEVER;
     }
 
-    /** Returns the number of rows that wait for any instance; 0 until it is known what has been handled. */
+    /** Returns the number of rows that wait for a call on any instance; 0 until it is known what has been handled. */
     int backlog() {
         return backlog.isRead() ? backlog.size() : 0;
     }

@@ -104,7 +104,10 @@ public final class DeliveryTables {
                 listener);
     }
 
-    /** Returns a query for {@code handled}, and for {@code asked}: whether the request of this work is still there. */
+    /**
+     * Returns a query that shows whether a call is still needed. Its column {@code handled} says whether an instance
+     * has handled the row, and {@code asked} whether the request for the call still exists.
+     */
     Statement proof(Work work, long millis) {
         List<Long> unless = work.cause().unless();
         String select = " AS handled, count(*) AS asked FROM " + FAILED;
@@ -122,7 +125,7 @@ public final class DeliveryTables {
         return Statement.of("SELECT change, content, error FROM " + FAILED + GIVEN_UP, listener, key, HAS_LEFT);
     }
 
-    /** Returns a statement that notes that such a row has left. */
+    /** Returns a statement that notes that a row has left the result after its INSERT was given up. */
     Statement hasLeft(String key) {
         return Statement.of("UPDATE " + FAILED + " SET error = error || ?3" + GIVEN_UP, listener, key, HAS_LEFT);
     }
@@ -253,7 +256,10 @@ public final class DeliveryTables {
                 state);
     }
 
-    /** Only the owner of a row replaces what waits, or what was given up with the same content. */
+    /**
+     * Returns a statement that saves an undelivered row in the table of failures. Only the row's owner overwrites an
+     * entry that waits for a call, or that was given up with the same content.
+     */
     Statement store(Batch.Stored row, long millis) {
         return Statement.of(
                 "INSERT INTO " + FAILED + " SELECT ?1, ?2, 'INSERT', ?3, iif(handled, ?4, ?9), 0, ?10, ?7"
@@ -273,7 +279,10 @@ public final class DeliveryTables {
                 Instant.ofEpochMilli(millis).toString());
     }
 
-    /** An INSERT that is listed stays one: its retry is followed by the later changes of the row. */
+    /**
+     * Returns a statement that lists a row as failed. A listed INSERT stays an INSERT, since the listener must get it
+     * before any later change of the row.
+     */
     private Statement failure(Batch.Failure failure, long millis) {
         Work work = failure.work();
         ChangedRow row = work.row();

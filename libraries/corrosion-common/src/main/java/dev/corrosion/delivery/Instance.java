@@ -28,9 +28,9 @@ record Instance(
         List<Long> versions) {
 
     /**
-     * Bit in {@code query} of instances that store the rows which leave the result, and write receipts. Instances of
-     * earlier versions do neither, so nobody could tell what they have handled. To them the bit makes it another query,
-     * and so the two kinds never handle rows at the same time.
+     * Bit in {@code query} that says that the instance saves undelivered rows and writes {@link Receipts}. Earlier
+     * releases of Corrosion do neither, so the two kinds must not handle rows at the same time. The bit ensures that,
+     * because earlier releases take the number for that of another query.
      */
     static final int KEEPS = 1 << 24;
 

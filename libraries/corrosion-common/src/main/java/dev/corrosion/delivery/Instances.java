@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Instances {
 
-    /** Time after the start in which members may be unknown that are alive. */
+    /** Time after the start during which this node may not know all running members yet. */
     static final long DISCOVERY_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** Time in which the rows of instances arrive that were started at the same time. */
+    /** Time to wait for the announcements of other instances that were started at the same moment. */
     static final long SETTLING_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** Time after which an instance that leaves does not wait any longer for others that are alive and do not answer. */
+    /** Longest time for which a stopping instance waits for running instances to acknowledge its stop. */
     static final long LEAVING_NANOS = Duration.ofSeconds(5).toNanos();
 
     /** Request to wait for transactions of another instance. */
@@ -48,7 +48,7 @@ final class Instances {
     private final Instance own;
     private final Map<ActorId, Instance> others = new TreeMap<>();
 
-    /** New rows of other instances that count when their earlier transactions are here. */
+    /** Announcements of other instances. Each takes effect when the transactions that it lists have arrived. */
     private final Map<ActorId, Arriving> arriving = new TreeMap<>();
 
     private final Waiting waiting = new Waiting();
@@ -64,12 +64,12 @@ final class Instances {
     /** Whether the row of this instance is missing in the table. */
     private boolean mustRepeat;
 
-    /** Others that are alive, until something changes or {@link #liveUntil}; null if unknown. */
+    /** Cache of the other running instances, valid until an event or {@link #liveUntil}; null if not computed. */
     private @Nullable Map<ActorId, Instance> live;
 
     private long liveUntil;
 
-    /** What this instance may begin, until something changes or {@link #assignedUntil}; null if unknown. */
+    /** Cache of {@link #assignment}, valid until an event or {@link #assignedUntil}; null if not computed. */
     private @Nullable Assignment assigned;
 
     private long assignedUntil;
@@ -112,7 +112,7 @@ final class Instances {
         return awaited;
     }
 
-    /** Forgets what follows from earlier events. */
+    /** Clears the cached values. */
     private void invalidate() {
         live = null;
         assigned = null;
@@ -169,7 +169,7 @@ final class Instances {
         return found;
     }
 
-    /** Returns whether it is known who is there. */
+    /** Returns whether both the members and the table of instances have been read. */
     boolean isRead(long now) {
         if (membersRead && othersRead && startedAt < 0) {
             startedAt = now;
@@ -183,7 +183,7 @@ final class Instances {
         return 1 + live(now).size();
     }
 
-    /** Returns what this instance may begin. */
+    /** Returns the rows for which this instance may start calls. */
     Assignment assignment(long now) {
         Assignment known = assigned;
         if (known == null || now >= assignedUntil) {
@@ -228,7 +228,10 @@ final class Instances {
                 : Assignment.NOTHING;
     }
 
-    /** Returns whether rows are handled with the query of this instance, and only by instances that write receipts. */
+    /**
+     * Returns whether this instance must save rows that leave the result before their call. It must if its query is the
+     * one in use, and no instance without {@link Instance#KEEPS} handles rows.
+     */
     boolean keeps(long now) {
         Map<ActorId, Instance> live = live(now);
         return own.keeps()
@@ -238,8 +241,8 @@ final class Instances {
     }
 
     /**
-     * Returns whether an instance of an earlier version has stopped handling rows. It stops when it reads the row of an
-     * instance that was started later, even if its answer is late.
+     * Returns whether an instance with an earlier release of Corrosion has stopped handling rows. It stops as soon as
+     * it learns of an instance that was started later, even if its acknowledgement is delayed.
      */
     private boolean hasYielded(Instance earlier, Map<ActorId, Instance> live, long now) {
         return earlier.accepted().contains(own.run())
@@ -250,7 +253,7 @@ final class Instances {
                                 && earlier.accepted().contains(other.run()));
     }
 
-    /** Returns whether instances of an earlier version serve, or will when this one has stopped. */
+    /** Returns whether instances with an earlier release of Corrosion handle the rows, or will after this one stops. */
     boolean yieldsToEarlierVersion(boolean isStopping, long now) {
         return own.keeps()
                 && live(now).values().stream()
@@ -265,7 +268,7 @@ final class Instances {
         return live(now).values().stream().allMatch(Instance::leaving);
     }
 
-    /** Returns whether one of these members has been running out of this node's reach, so that old changes may follow. */
+    /** Returns whether one of these members has been running while unreachable, so that old changes may arrive now. */
     boolean bringsHistory(List<Member> next) {
         return membersRead
                 && next.stream().filter(Member::isPresent).anyMatch(member -> {
@@ -281,7 +284,7 @@ final class Instances {
         return waiting.report(now);
     }
 
-    /** Returns the instance that was started last, whose query is served. */
+    /** Returns the instance that was started last. Only instances with its query handle rows. */
     private ActorId latest(Map<ActorId, Instance> live) {
         ActorId node = self;
         Instance latest = own;
@@ -343,7 +346,7 @@ final class Instances {
                 && told.accepted().stream().noneMatch(gone::contains);
     }
 
-    /** Called when the row of this instance is being written. It holds from now on. */
+    /** Called when this instance writes its announcement. It acts on the announcement at once, before the commit. */
     void publishing(Instance instance, long now) {
         invalidate();
         published = instance;
@@ -374,7 +377,7 @@ final class Instances {
                                 .noneMatch(other -> other.accepted().contains(own.run())));
     }
 
-    /** Returns the nodes whose rows can be deleted by this instance, which does so if it is the first one. */
+    /** Returns the departed nodes whose announcements this instance deletes. Only the lowest actor ID does that. */
     List<ActorId> forgotten(long now) {
         boolean first = live(now).keySet().stream().allMatch(node -> node.compareTo(self) > 0);
         return others.keySet().stream()

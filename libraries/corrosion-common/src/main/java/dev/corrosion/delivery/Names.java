@@ -92,7 +92,7 @@ record Names(DeliveryOptions options, int query, List<Note> notes) {
                 plain());
     }
 
-    /** Returns whether marks under the plain name may be this application's. */
+    /** Returns whether this application may have handled rows under the plain name. */
     private boolean inherits() {
         return has(Note.USES) || (knowsQuery(Note.QUERY) && !knowsQuery(Note.USES));
     }

@@ -22,10 +22,10 @@ record Note(String listener, String kind, String author, long query, String rank
     /** The application has a listener of this name. */
     static final String CLAIMS = "claims";
 
-    /** The application leaves the name to another one, which runs an earlier version and so cannot claim it. */
+    /** The application leaves the name to another one, whose instances name no application and so cannot claim it. */
     static final String YIELDS = "yields";
 
-    /** The application runs under this name. With a query, it was the first to use that. */
+    /** The application runs under this name. If the note names a query, this application introduced that query. */
     static final String USES = "uses";
 
     /** The node offers to mark the rows that the first deployment skips. */

@@ -13,22 +13,25 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What this instance has to write. Gathers marks for a short time and has one transaction under way at a time. */
+/**
+ * Buffers the writes of this instance, mostly marks, which record that a row was handled. It batches them for a short
+ * time, and runs one transaction at a time.
+ */
 final class Outbox {
 
     /** Maximum number of rows that have been handled without a mark in the database, and would be repeated after a crash. */
     static final int MAX_UNSAVED = 256;
 
-    /** Number of waiting rows from which speed counts more than the number of rows that a crash repeats. */
+    /** With more waiting rows than this, calls do not wait for commits. That is faster, but a crash repeats more. */
     private static final int MANY_ROWS = 20;
 
     /**
-     * Pause between two transactions of all instances together when many rows are handled, so that marks cost less than the
-     * changes themselves.
+     * Interval between transactions under load, across all instances. Batching makes recording the calls cheaper than
+     * the changes that caused them.
      */
     private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
-    /** Number of rows that all instances together handle in a second without a pause, so that a crash repeats fewer of them. */
+    /** Up to this many rows a second, across all instances, each call is recorded at once, so a crash repeats few. */
     private static final int MAX_WITHOUT_PAUSE = 200;
 
     private static final double SECOND_NANOS = Duration.ofSeconds(1).toNanos();
@@ -46,7 +49,7 @@ final class Outbox {
 
     private final Map<String, Long> marks = new LinkedHashMap<>();
 
-    /** Marks that say the same as those in the database, which were made for another query. */
+    /** Marks that were translated from another query to the present one. They record no new call. */
     private final Map<String, Long> copies = new LinkedHashMap<>();
 
     private final List<Batch.Failure> failures = new ArrayList<>();
@@ -73,17 +76,17 @@ final class Outbox {
         marks.put(key, state);
     }
 
-    /** Returns whether further marks for another query can be replaced. */
+    /** Returns whether {@link #copy} may be called with the next batch. */
     boolean hasRoom() {
         return copies.isEmpty();
     }
 
-    /** Replaces marks that were made for another query. Unlike others, they are not lost in a crash. */
+    /** Queues marks that were translated from another query. A crash loses nothing, since the originals remain. */
     void copy(Map<String, Long> states) {
         copies.putAll(states);
     }
 
-    /** Called when the database has another mark for a row. */
+    /** Drops the translated mark of a row, because the database has got a newer one. */
     void forget(String key) {
         copies.remove(key);
     }
@@ -143,8 +146,8 @@ final class Outbox {
     }
 
     /**
-     * Returns how many rows may be under way or handled without a mark in the database. They are repeated after a crash, so there
-     * are few of them unless many rows are handled, also while the disk is slow.
+     * Returns how many calls may be running, or finished but not yet recorded. A crash repeats these calls, so the
+     * limit is low unless the load is high. A slow disk alone does not raise it.
      *
      * @param concurrency maximum number of calls at a time
      * @param waiting number of rows that wait to be handled, by any instance
@@ -153,7 +156,7 @@ final class Outbox {
         return isPausing || waiting > MANY_ROWS ? Math.max(MAX_UNSAVED, concurrency) : concurrency;
     }
 
-    /** Returns whether nothing can be written now, whatever it is. */
+    /** Returns whether all writes must wait, for the running transaction or for the retry of a failed one. */
     boolean isBlocked(long now) {
         return sent != null || now < retryAt;
     }

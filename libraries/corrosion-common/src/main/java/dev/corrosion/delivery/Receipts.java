@@ -19,7 +19,7 @@ final class Receipts {
 
     private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
 
-    /** Old receipts that each new one displaces. */
+    /** Number of expired receipts that are deleted for each new one. */
     private static final int DISPLACED = 20;
 
     private final String prefix;

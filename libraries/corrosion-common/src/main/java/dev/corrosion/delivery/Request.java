@@ -20,13 +20,16 @@ record Request(
 
     static final String WAITING = "Not delivered yet";
 
-    /** The row left the result before its call. A mark or a receipt for its state cancels the request. */
+    /** The row left the result before its call. The request is dropped if these values are recorded as handled. */
     static final String LEFT = WAITING + ": it has left the result";
 
-    /** Like {@link #LEFT}, with the number of the query. Another query may leave the row out on purpose. */
+    /**
+     * The last instance stopped before the call. The number of its query follows, since a later query may exclude the
+     * row on purpose.
+     */
     static final String STOPPED = WAITING + ": the last instance stopped, with query ";
 
-    /** The row has entered the result again. A mark or a receipt is from the time before, and cancels nothing. */
+    /** The row has returned to the result. It needs a call even if its earlier stay is recorded as handled. */
     static final String AGAIN = WAITING + ": it has entered the result again";
 
     static Request of(Row stored, List<String> columns) {
@@ -38,7 +41,7 @@ record Request(
                 content == null ? null : RowJson.decode(content, columns));
     }
 
-    /** Returns whether an instance has stored it. */
+    /** Returns whether an instance has saved this undelivered row, as opposed to an operator who wants a retry. */
     boolean isArrival() {
         return error != null && error.startsWith(WAITING);
     }

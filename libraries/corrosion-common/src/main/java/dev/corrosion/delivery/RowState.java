@@ -25,12 +25,12 @@ final class RowState {
     static final long CHANGED = 1L << QUERY_BITS;
 
     /**
-     * The row was handled under another query, to whose result it still belongs, unlike to the present one. Its mark stays for
-     * the case that the other query returns, as after a rollback.
+     * The row was handled under another query, and only that query selects it. It stays recorded as handled in case
+     * that query is used again, as after a rollback.
      */
     static final long LEFT_OUT = 2L << QUERY_BITS;
 
-    /** The mark of a row that does not exist must go, without a call. */
+    /** The row no longer exists, and the record that it was handled must be deleted without a call. */
     static final long OBSOLETE = 3L << QUERY_BITS;
 
     private RowState() {}

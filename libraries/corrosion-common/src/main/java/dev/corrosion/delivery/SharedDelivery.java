@@ -55,7 +55,10 @@ public final class SharedDelivery {
     private final List<Disposable> subscriptions = new CopyOnWriteArrayList<>();
     private final List<String> columns;
 
-    /** Keys of the latest marks that this instance has deleted, unlike somebody with SQL on its node. */
+    /**
+     * Keys whose marks this instance has deleted lately. They tell its own deletions from those of an operator who uses
+     * SQL on the same node.
+     */
     private final Set<String> unmarked = new LinkedHashSet<>();
 
     private @Nullable DeliveryState state;
@@ -112,12 +115,12 @@ public final class SharedDelivery {
                 : CompletableFuture.completedFuture(Optional.empty());
     }
 
-    /** Sets who is told of the keys that it finds in the result or with a mark. */
+    /** Sets the observer of the keys that are in the result or are recorded as handled. */
     void onFound(Consumer<Set<String>> observer) {
         found = observer;
     }
 
-    /** Completes when it follows the result. */
+    /** Completes when the listener has subscribed to its query. */
     CompletionStage<Void> begun() {
         return begun;
     }
@@ -188,7 +191,7 @@ public final class SharedDelivery {
         found.accept(rows.keySet());
         Map<String, Long> marks = new LinkedHashMap<>();
         rows.forEach((key, row) -> {
-            // Marks of this instance are known already, and may be older than what it has handled since.
+            // Skip this instance's own writes: it knows them, and may have handled a later state since.
             boolean isEcho = !row.isDeleted() || unmarked.contains(key);
             if (!isEcho || !node.id().equals(row.author())) {
                 marks.put(key, row.isDeleted() ? RowState.NONE : row.row().getLong("state"));
@@ -213,7 +216,7 @@ public final class SharedDelivery {
         }
     }
 
-    /** Returns the number of rows that wait for any instance, as this one knows. Thread-safe. */
+    /** Returns the number of rows that wait for a call on any instance, as far as this one knows. Thread-safe. */
     public int waiting() {
         return waiting;
     }
@@ -262,7 +265,10 @@ public final class SharedDelivery {
         });
     }
 
-    /** Asks the database, which is ahead of the subscriptions. Ends a request that gets no call. */
+    /**
+     * Checks whether a call can be skipped, and if so ends its request. It queries the database, since the
+     * subscriptions may lag behind it.
+     */
     private CompletionStage<Boolean> isNeedless(DeliveryEffect.Call call) {
         Work work = call.work();
         Work.Cause cause = work.cause();
@@ -359,7 +365,7 @@ public final class SharedDelivery {
         all.whenComplete((done, missing) -> node.execute(() -> handle(new DeliveryEvent.Arrived(awaited))));
     }
 
-    /** Finds out which rows another query has, since marks that were made for it say nothing about this one. */
+    /** Executes another query of this listener, to find out whether the rows handled under it have changed since. */
     private void compare(int other, int attempt) {
         if (isClosed) {
             return;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 
-/** Waits until a node has the data of others, which say what has been handled. Used on the thread of the node only. */
+/** Waits until the node has the cluster's data, which records what has been handled. Used on the node's thread only. */
 @SuppressWarnings("FutureReturnValueIgnored") // the outcome is handled on the thread of the node
 final class SyncWait {
 

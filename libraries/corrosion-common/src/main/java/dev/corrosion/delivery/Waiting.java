@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why this instance begins nothing, and since when: others are alive and have not accepted it, or have a later query. Usually
- * they answer within milliseconds; one that cannot write, because its disk is full, never does.
+ * Tracks why this instance may not start calls, and since when. Either running instances have not acknowledged it, or
+ * one was started later with another query. Instances usually answer within milliseconds, but one with a full disk
+ * never does.
  */
 final class Waiting {
 
@@ -19,9 +20,9 @@ final class Waiting {
     static final long WARNING_NANOS = Duration.ofSeconds(30).toNanos();
 
     /**
-     * Time after which this instance goes on without an answer. The other one knows of it nevertheless, since it reads, and
-     * leaves it its rows. Only what the other one has handled and could not write is repeated, at most {@link
-     * Outbox#MAX_UNSAVED} rows.
+     * Time after which this instance starts without an acknowledgement. An instance that cannot write still reads, so
+     * it knows of this one and leaves this one's rows alone. Only the calls that it could not record are repeated, at
+     * most {@link Outbox#MAX_UNSAVED}.
      */
     static final long LONGEST_NANOS = Duration.ofMinutes(2).toNanos();
 

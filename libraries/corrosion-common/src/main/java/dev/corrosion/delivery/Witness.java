@@ -35,10 +35,13 @@ final class Witness implements Disposable {
     private final Map<String, ChangedRow> changed = new LinkedHashMap<>();
     private final Set<String> known = new HashSet<>();
 
-    /** Rows that have left and entered again, so that their mark may be that of an earlier time in the result. */
+    /** Rows that have left the result and returned. A record that they were handled may concern their earlier stay. */
     private final Set<String> returned = new HashSet<>();
 
-    /** Nodes of versions that write no receipts, and the rows that were seen with a mark since there are any. */
+    /**
+     * Nodes whose release of Corrosion writes no {@link Receipts}. Once there are any, {@link #marked} collects the
+     * rows that are seen to be handled.
+     */
     private final Set<String> earlier = new HashSet<>();
 
     private final Set<String> marked = new HashSet<>();
@@ -53,8 +56,8 @@ final class Witness implements Disposable {
     }
 
     /**
-     * Begins with the rows that this node writes. Until the node is synced, the changes of others may be so old that
-     * their receipts are gone.
+     * Starts to watch, at first only the rows that this node writes. Until the node is synced, changes of others may be
+     * so old that the records of their handling have expired.
      */
     void open() {
         follow(
@@ -125,7 +128,7 @@ final class Witness implements Disposable {
         return watching;
     }
 
-    /** Leaves out rows that the listener has found in the result, or with a mark. */
+    /** Ignores these rows from now on, since the running listener knows them itself. */
     void leaveOut(Set<String> keys) {
         if (!feeds.isDisposed()) {
             known.addAll(keys);
@@ -144,7 +147,7 @@ final class Witness implements Disposable {
         String reason = isSettled ? Request.LEFT : Request.STOPPED + query;
         List<Statement> statements = new ArrayList<>();
         changed.forEach((key, row) -> {
-            // A row that an earlier version has removed was probably removed by its method.
+            // If a node without receipts took the row out of the result, its listener has probably handled it.
             boolean isHandled = !isSure && (marked.contains(key) || earlier.contains(String.valueOf(row.author())));
             if (row.isDeleted() && (!known.contains(key) || returned.contains(key)) && !isHandled) {
                 List<Long> states = List.of(RowState.of(query, row.row()));

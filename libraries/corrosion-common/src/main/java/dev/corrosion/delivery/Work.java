@@ -24,10 +24,10 @@ record Work(
         Cause cause) {
 
     /**
-     * What a call settles besides the difference between a row and its mark.
+     * Reason for a call, other than that the row has changed since it was handled.
      *
      * @param arrival for the state machine only
-     * @param unless states of which a mark or a receipt makes the call needless
+     * @param unless the call is skipped if one of these states is recorded as handled
      * @param obstacle why the request cannot be delivered
      */
     record Cause(
@@ -38,7 +38,7 @@ record Work(
 
         static final Cause CHANGE = new Cause(null, null, List.of(), null);
 
-        /** Returns whether the database decides if there is a call. */
+        /** Returns whether the database must be checked first, since the call may no longer be needed. */
         boolean needsProof() {
             return request != null || !unless.isEmpty();
         }
