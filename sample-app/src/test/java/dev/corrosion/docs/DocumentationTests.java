@@ -32,7 +32,7 @@ class DocumentationTests {
     private static final Map<Path, MarkdownPage> PAGES = readPages();
 
     private static final Pattern DEPENDENCY = Pattern.compile("<artifactId>(corrosion-[a-z-]+)</artifactId>");
-    private static final Pattern PAGE_PATH = Pattern.compile("(docs/[a-z/-]+\\.md)");
+    private static final Pattern PAGE_PATH = Pattern.compile("(docs/[\\w/-]+\\.md(?:#[\\w-]+)?)");
 
     /** A commit hash, or words that compare versions. */
     private static final Pattern HISTORY = Pattern.compile(
@@ -110,7 +110,7 @@ class DocumentationTests {
 
     @Test
     void troubleshootingQuotesMessagesThatExist() throws IOException {
-        String code = String.join("\n", sources(".*/src/main/.*\\.java")).replaceAll("\"\\s*\\+\\s*\"", "");
+        String code = joinLiterals(String.join("\n", sources(".*/src/main/.*\\.java")));
         assertThat(matches(MESSAGE, page("docs/operating/troubleshooting.md").text())
                         .flatMap(message -> Stream.of(message.split("…")))
                         .map(String::strip))
@@ -119,13 +119,20 @@ class DocumentationTests {
                 .isEmpty();
     }
 
+    /** Covers error messages, comments, manifests, alert rules and scripts. */
     @Test
-    void pagesThatCodeNamesExist() throws IOException {
-        assertThat(sources("(?!.*/DocumentationTests).*\\.(java|py|xml|yaml)").stream()
-                        .flatMap(text -> matches(PAGE_PATH, text)))
-                .isNotEmpty()
-                .filteredOn(path -> !PAGES.containsKey(ROOT.resolve(path)))
+    void pagesAndHeadingsThatOtherFilesNameExist() throws IOException {
+        String texts = ".*\\.(java|kt|js|html|json|py|sh|sql|xml|ya?ml|properties|service)";
+        assertThat(sources("(?!.*/DocumentationTests)(" + texts + "|(deploy|\\.ci|.*/bin)/.*|demo)").stream()
+                        .flatMap(text -> matches(PAGE_PATH, joinLiterals(text))))
+                .anyMatch(link -> link.contains("#"))
+                .filteredOn(link -> !isGood(page("README.md"), link))
                 .isEmpty();
+    }
+
+    /** Joins the parts of strings that Java code splits over several lines. */
+    private static String joinLiterals(String code) {
+        return code.replaceAll("\"\\s*\\+\\s*\"", "");
     }
 
     /** Reads the files whose path matches, without those that are built. */
