@@ -22,6 +22,26 @@ import org.springframework.core.annotation.AliasFor;
  *
  * <p>Other callers of the method run it at once, wherever they are. The method and its class may be final or private, and
  * the annotation may be part of another one.
+ *
+ * <p>These cases differ from a plain scheduled method:
+ *
+ * <ul>
+ *   <li>An instance with {@code cron = "-"}, without {@code @EnableScheduling} or with {@code
+ *       corrosion.listener.enabled=false} takes no part. With {@code corrosion.enabled=false}, the method is a plain
+ *       scheduled one.
+ *   <li>If instances have different cron expressions or time zones, the job runs at the times of all of them.
+ *   <li>The first run waits for the data of the cluster.
+ *   <li>A job with only {@code initialDelay} runs once, and again when all instances that were running then have
+ *       stopped.
+ *   <li>Each job has a thread of its own, unless it names a {@code scheduler}.
+ *   <li>A method with a reactive result is called for each run. It may also return {@code CompletableFuture} or {@code
+ *       Deferred}, which Spring refuses with {@code corrosion.enabled=false}.
+ *   <li>With {@code @RefreshScope}, a refresh reads the schedule again at once. An instance whose expression becomes
+ *       {@code -} still gets runs that others request.
+ *   <li>{@code /actuator/scheduledtasks} shows when this instance checks whether a run is due.
+ *   <li>With your own {@code ScheduledAnnotationBeanPostProcessor}, the bean gets a proxy, so a final, private or
+ *       suspending method fails the start.
+ * </ul>
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
