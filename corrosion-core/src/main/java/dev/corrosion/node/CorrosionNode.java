@@ -508,6 +508,11 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
     }
 
     @Override
+    public boolean isOnlySeed() {
+        return parts.membership().isOnlySeed();
+    }
+
+    @Override
     public boolean mayStopLast() {
         return handOver().mayStopLast();
     }

@@ -292,6 +292,12 @@ public final class Membership implements MemberView {
         return seeds.areAmong(transport.address(), members());
     }
 
+    /** See {@link dev.corrosion.internal.NodeInternals#isOnlySeed}. Any thread. */
+    public boolean isOnlySeed() {
+        return seeds.areAmong(transport.address(), List.of())
+                && members().stream().noneMatch(MemberRecord::isPresent);
+    }
+
     @Override
     public boolean isRefused() {
         return connectivity.isRefused();

@@ -493,8 +493,8 @@ public record CorrosionProperties(
      *
      * @param waitFor Condition that has to be met before the application accepts traffic.
      * @param timeout Maximum time to wait for the condition. The time in which data is being copied does not count.
-     * @param failOnTimeout Whether the application fails to start if the condition is not met in time. If false, it
-     *     accepts traffic with the data that it has.
+     * @param failOnTimeout Whether the application fails to start if the condition is not met in time. If false, or
+     *     if the seed nodes resolve only to this node, it accepts traffic with the data that it has.
      */
     public record Readiness(
             @DefaultValue("nothing") WaitFor waitFor,

@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.SyncState;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.autoconfigure.CorrosionProperties.Readiness.WaitFor;
 import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
@@ -39,7 +40,7 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
         return Ordered.HIGHEST_PRECEDENCE;
     }
 
-    /** @throws NotReadyException if the timeout expires and {@code corrosion.readiness.fail-on-timeout} is set */
+    /** @throws NotReadyException if the timeout expires and the node {@linkplain #mustFail must fail} then */
     @Override
     public void run(ApplicationArguments arguments) {
         if (readiness.waitFor() == WaitFor.NOTHING) {
@@ -65,7 +66,7 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
     }
 
     private boolean awaitData() {
-        if (!SyncWaits.await(corrosion, SyncState::synced, readiness.timeout()) && !readiness.failOnTimeout()) {
+        if (!SyncWaits.await(corrosion, SyncState::synced, readiness.timeout()) && !mustFail()) {
             awaitAvailable();
         }
         return corrosion.syncState().synced();
@@ -78,8 +79,13 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
                 .flux());
     }
 
+    /** The first node of a cluster, or the first one after a stop of all, has nobody to reach. */
+    private boolean mustFail() {
+        return readiness.failOnTimeout() && !NodeInternals.of(corrosion).isOnlySeed();
+    }
+
     private void timedOut(String state) {
-        if (readiness.failOnTimeout()) {
+        if (mustFail()) {
             throw new NotReadyException(state);
         }
         log.warn(corrosion.syncState().refused() ? "{}" : "{}; accepting traffic with the data of this node", state);
@@ -100,6 +106,7 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
                             + " corrosion.cluster.id or corrosion.security.secret, or an expired certificate)");
         }
         status.problems().forEach(problem -> text.append("; ").append(problem));
+        status.warnings().forEach(warning -> text.append("; ").append(warning));
         return text.toString();
     }
 }

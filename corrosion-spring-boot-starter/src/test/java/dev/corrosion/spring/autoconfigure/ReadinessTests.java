@@ -8,7 +8,11 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.spring.CorrosionSchema;
+import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
 import dev.corrosion.spring.autoconfigure.startup.CorrosionFailureAnalyzer;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,6 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -137,6 +143,46 @@ class ReadinessTests {
                     .contains(
                             "has not joined the cluster within 300 ms", "accepting traffic with the data of this node");
         }
+    }
+
+    /** As the only pod behind a headless Service. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "corrosion.readiness.wait-for=joined",
+                "corrosion.readiness.wait-for=synced",
+                "corrosion.readiness.wait-for=synced corrosion.database.name=own"
+            })
+    void nodeThatIsItsOnlySeedDoesNotFail(String settings) throws IOException {
+        try (DatagramSocket published = silentSocket()) {
+            String self = "127.0.0.1:" + published.getLocalPort();
+            String[] properties = (settings
+                            + " corrosion.readiness.timeout=300ms corrosion.readiness.fail-on-timeout=true"
+                            + " corrosion.cluster.id=one corrosion.cluster.advertised-host=" + self)
+                    .split(" ");
+            try (ConfigurableApplicationContext context = run(self, properties)) {
+                assertThat(context.getBean("rowsAtTheRun", AtomicLong.class)).hasValue(0);
+            }
+        }
+    }
+
+    @Test
+    void nodeThatIsOneOfItsSeedsFailsIfTheOthersAreSilent() throws IOException {
+        try (DatagramSocket published = silentSocket();
+                DatagramSocket blocked = silentSocket()) {
+            String self = "127.0.0.1:" + published.getLocalPort();
+            assertThat(catchThrowable(() -> run(
+                            self + ",127.0.0.1:" + blocked.getLocalPort(),
+                            "corrosion.cluster.advertised-host=" + self,
+                            "corrosion.readiness.wait-for=synced",
+                            "corrosion.readiness.timeout=300ms",
+                            "corrosion.readiness.fail-on-timeout=true")))
+                    .isInstanceOf(NotReadyException.class);
+        }
+    }
+
+    private static DatagramSocket silentSocket() throws IOException {
+        return new DatagramSocket(new InetSocketAddress("127.0.0.1", 0));
     }
 
     @Test

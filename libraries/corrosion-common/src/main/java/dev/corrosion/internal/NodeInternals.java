@@ -62,6 +62,14 @@ public interface NodeInternals {
     }
 
     /**
+     * Returns whether this node has no present member, and all its seed nodes resolve to its own address. A name that lists the
+     * running nodes then shows that there is no other, whereas silence could also be a firewall. Does not block.
+     */
+    default boolean isOnlySeed() {
+        return false;
+    }
+
+    /**
      * Shows a past failure among the node's warnings for a day, or until the node is closed. Does not block or log.
      *
      * @param subject one of a fixed set; a later incident with the same subject replaces this one

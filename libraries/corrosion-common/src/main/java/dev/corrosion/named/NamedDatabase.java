@@ -18,7 +18,7 @@ import reactor.util.retry.Retry;
  * @param global global node of the process
  * @param forgotten IDs of holders whose data is lost for good
  * @param patience time that each wait may take, without that in which data is being copied
- * @param failsAlone whether the start fails if the global node has not caught up with its cluster by then
+ * @param failsAlone whether the start fails if the global node has not caught up with its cluster by then, unless it is its only seed node
  * @param scheduler supplies the time, and threads that may read from a database
  */
 public record NamedDatabase(

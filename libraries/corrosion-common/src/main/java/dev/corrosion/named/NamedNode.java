@@ -10,6 +10,7 @@ import dev.corrosion.SyncState;
 import dev.corrosion.SyncState.Phase;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.SeedRegistry;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -205,6 +206,7 @@ public final class NamedNode {
         boolean moves = database.existingTables() == ExistingTables.MOVE;
         Predicate<SyncState> isEnough = state -> state.hasCaughtUp()
                 || state.synced()
+                || (hasWaited && !state.refused() && NodeInternals.of(global).isOnlySeed())
                 || (!database.failsAlone()
                         && state.unavailable().isEmpty()
                         && (hasWaited || (!moves && state.phase() == Phase.UNCONNECTED)));

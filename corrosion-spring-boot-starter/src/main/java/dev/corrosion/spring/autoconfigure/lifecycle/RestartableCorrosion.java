@@ -213,6 +213,11 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
     }
 
     @Override
+    public boolean isOnlySeed() {
+        return NodeInternals.of(node).isOnlySeed();
+    }
+
+    @Override
     public boolean mayStopLast() {
         return NodeInternals.of(node).mayStopLast();
     }
