@@ -130,6 +130,11 @@
           <artifactId>corrosion-config</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-restclient</artifactId>
+          <scope>test</scope>
+        </dependency>
         <!-- used by the test of the dependencies between modules -->
         <dependency>
           <groupId>dev.corrosion</groupId>

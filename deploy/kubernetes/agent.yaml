@@ -5,6 +5,8 @@
 #     --from-literal=agent-token="$(openssl rand -base64 32)" \
 #     --from-literal=operator-token="$(openssl rand -base64 32)"
 # If your secret has no operator-token yet, read "Tokens of applications" in docs/operating/upgrading.md.
+# Give a new cluster an ID, but not one that is running without:
+#   kubectl create configmap corrosion --from-literal=cluster-id=shop-production
 # Tables of your own are optional:
 #   kubectl create configmap corrosion-schema --from-file=schema/
 # Leads to the agent on the same machine.
@@ -30,6 +32,7 @@ spec:
   selector:
     matchLabels:
       app: corrosion-agent
+  minReadySeconds: 15                 # an agent that reaches no other passes its probe for a moment before it exits
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:
@@ -88,6 +91,12 @@ spec:
                   fieldPath: spec.nodeName
             - name: CORROSION_CLUSTER_BOOTSTRAP
               value: corrosion
+            - name: CORROSION_CLUSTER_ID
+              valueFrom:
+                configMapKeyRef:
+                  name: corrosion
+                  key: cluster-id
+                  optional: true      # a cluster that runs without an ID must stay without one
             - name: CORROSION_SECURITY_SECRET
               valueFrom:
                 secretKeyRef:
@@ -95,6 +104,8 @@ spec:
                   key: secret
             - name: CORROSION_READINESS_WAITFOR
               value: synced
+            - name: CORROSION_READINESS_FAILONTIMEOUT
+              value: "true"           # a pod that reaches none of the others exits, which stops a rollout
             - name: CORROSION_HTTP_HOST
               value: 0.0.0.0
             - name: CORROSION_HTTP_TOKENS_0_NAME

@@ -1,7 +1,5 @@
-# An application whose pods are nodes of the cluster. Change the names and the image. Apply seeds.yaml first: its Service
-# finds the pods by the label "corrosion: node". Create the secret once:
-#   kubectl create secret generic corrosion --from-literal=secret="random-key:$(openssl rand -base64 32)"
-# The probes need the dependency spring-boot-starter-actuator in the application.
+# An application whose pods are nodes of the cluster. A new pod copies the data from the others, which it finds through seeds.yaml.
+# Change the names and the image. docs/start/kubernetes.md has the dependencies, the secret and the ConfigMap that it needs.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -33,12 +31,27 @@ spec:
         fsGroupChangePolicy: OnRootMismatch   # files on a persistent volume keep their modes
         seccompProfile:
           type: RuntimeDefault
+      topologySpreadConstraints:      # the loss of one machine should not take all copies
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: orders
       containers:
         - name: orders
           image: registry.example.com/orders:1
           env:
+            - name: SPRING_APPLICATION_NAME
+              value: orders           # the name by which others call the service
             - name: CORROSION_CLUSTER_BOOTSTRAP
               value: corrosion
+            - name: CORROSION_CLUSTER_ID
+              valueFrom:
+                configMapKeyRef:
+                  name: corrosion
+                  key: cluster-id
+                  optional: true      # a cluster that runs without an ID must stay without one
             - name: CORROSION_SECURITY_SECRET
               valueFrom:
                 secretKeyRef:
@@ -46,6 +59,8 @@ spec:
                   key: secret
             - name: CORROSION_READINESS_WAITFOR
               value: synced           # no traffic before the pod has the data
+            - name: CORROSION_READINESS_FAILONTIMEOUT
+              value: "true"           # a pod that reaches none of the others exits, which stops a rollout
           ports:
             - name: http
               containerPort: 8080

@@ -18,6 +18,7 @@ spec:
     metadata:
       labels:
         app: invoices
+        corrosion: client             # for network-policy.yaml
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

@@ -2,6 +2,7 @@ package dev.corrosion.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.build.Project;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The manifests in deploy follow the schemas of Kubernetes, and they and the Dockerfiles name what exists. */
 class DeploymentFilesTest {
@@ -27,8 +29,9 @@ class DeploymentFilesTest {
 
     private static final Pattern SECRET_KEY = Pattern.compile("--from-literal=([a-z-]+)=");
 
-    /** Read by the start script of the agent, and by Kubernetes. */
-    private static final Set<String> OTHER_VARIABLES = Set.of("CORROSION_JAVA_OPTIONS", "POD_NAMESPACE");
+    /** Read by the start script of the agent, by Kubernetes, and by Spring Boot. */
+    private static final Set<String> OTHER_VARIABLES =
+            Set.of("CORROSION_JAVA_OPTIONS", "POD_NAMESPACE", "SPRING_APPLICATION_NAME");
 
     static Stream<Path> manifests() throws IOException {
         return files("kubernetes");
@@ -81,7 +84,9 @@ class DeploymentFilesTest {
                         .containsAll(text(container, "startupProbe.httpGet.port"));
                 assertThat(text(container, "volumeMounts.name"))
                         .isEqualTo(
-                                workload.text("spec.template.spec.volumes.name").collect(Collectors.toSet()));
+                                Stream.of("spec.template.spec.volumes.name", "spec.volumeClaimTemplates.metadata.name")
+                                        .flatMap(workload::text)
+                                        .collect(Collectors.toSet()));
                 if (ports.contains("cluster")) {
                     assertThat(text(container, "ports.containerPort"))
                             .contains(Integer.toString(CorrosionOptions.DEFAULT_PORT));
@@ -94,7 +99,7 @@ class DeploymentFilesTest {
     @MethodSource("manifests")
     void selectorsFindPods(Path file) {
         List<KubernetesManifest> all = KubernetesManifest.read(file);
-        if (!file.endsWith("client.yaml")) {
+        if (!file.endsWith("client.yaml") && !file.endsWith("network-policy.yaml")) {
             all = Stream.of(all, read("seeds.yaml"), file.endsWith("seeds.yaml") ? read("application.yaml") : all)
                     .flatMap(List::stream)
                     .toList();
@@ -108,6 +113,23 @@ class DeploymentFilesTest {
                     .as(manifest.kind() + " " + manifest.name())
                     .allMatch(labels::contains);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"application.yaml", "stateful.yaml", "agent.yaml"})
+    void nodesStopARolloutWhenCutOffAndKeepTheIdOfARunningCluster(String file) {
+        assertThat(variable(file, "CORROSION_READINESS_WAITFOR", "value")).containsExactly("synced");
+        assertThat(variable(file, "CORROSION_READINESS_FAILONTIMEOUT", "value")).containsExactly("true");
+        assertThat(variable(file, "CORROSION_CLUSTER_ID", "valueFrom.configMapKeyRef.optional"))
+                .containsExactly("true");
+    }
+
+    private static Stream<String> variable(String file, String name, String path) {
+        return read(file).stream()
+                .flatMap(manifest -> KubernetesManifest.at(manifest.content(), "spec.template.spec.containers.env"))
+                .map(JsonElement::getAsJsonObject)
+                .filter(variable -> text(variable, "name").contains(name))
+                .flatMap(variable -> KubernetesManifest.text(variable, path));
     }
 
     @Test
