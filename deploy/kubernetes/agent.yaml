@@ -32,7 +32,7 @@ spec:
   selector:
     matchLabels:
       app: corrosion-agent
-  minReadySeconds: 15                 # an agent that reaches no other passes its probe for a moment before it exits
+  minReadySeconds: 15                 # an agent that reaches no other passes its probe for some seconds before it exits
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:

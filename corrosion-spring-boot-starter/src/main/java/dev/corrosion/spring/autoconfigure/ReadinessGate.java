@@ -9,6 +9,7 @@ import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.autoconfigure.CorrosionProperties.Readiness.WaitFor;
 import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ApplicationArguments;
@@ -105,8 +106,9 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
                     .append(" refused connections (the log contains the reasons: a different"
                             + " corrosion.cluster.id or corrosion.security.secret, or an expired certificate)");
         }
-        status.problems().forEach(problem -> text.append("; ").append(problem));
-        status.warnings().forEach(warning -> text.append("; ").append(warning));
+        Stream.concat(status.problems().stream(), status.warnings().stream())
+                .distinct()
+                .forEach(finding -> text.append("; ").append(finding));
         return text.toString();
     }
 }

@@ -196,7 +196,7 @@ class ReadinessTests {
 
         FailureAnalysis analysis = new CorrosionFailureAnalyzer().analyze(failure);
         assertThat(analysis).as("analysis of %s", failure).isNotNull();
-        assertThat(analysis.getDescription()).contains("refused connections", "corrosion.cluster.id");
+        assertThat(analysis.getDescription()).contains("refused connections", "a different corrosion.cluster.id");
         assertThat(analysis.getAction()).contains("corrosion.cluster.id", "corrosion.security.secret");
     }
 }
