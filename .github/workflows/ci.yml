@@ -28,7 +28,7 @@ jobs:
       fail-fast: false
       matrix:
         # The steps of ".ci/run all". The step "applications" runs "release" first.
-        step: [lint, verify, medium, long, browser, postgres, eureka, distribution, applications]
+        step: [lint, verify, medium, long, browser, postgres, eureka, kubernetes, distribution, applications]
     steps:
       - uses: actions/checkout@v6
         with:
@@ -54,6 +54,7 @@ jobs:
             **/target/surefire-reports/
             **/target/failsafe-reports/
             **/target/*.log
+            target/kubernetes/*.log
             **/target/*.png
           retention-days: 14
 
