@@ -208,7 +208,8 @@ class DeploymentFilesTest {
     void systemdNeverGivesUpRestartingTheAgent() throws IOException {
         Path unit = Project.ROOT.resolve("tools/corrosion-distribution/src/main/systemd/corrosion.service");
         assertThat(Files.readAllLines(unit))
-                .containsSubsequence("[Unit]", "StartLimitIntervalSec=0", "[Service]", "Restart=always");
+                .containsSubsequence("[Unit]", "StartLimitIntervalSec=0", "[Service]", "Restart=always")
+                .contains("RestartSec=2s", "RestartSteps=5", "RestartMaxDelaySec=30s");
     }
 
     @Test
