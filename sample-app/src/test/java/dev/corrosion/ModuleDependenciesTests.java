@@ -131,6 +131,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.crdt.TableOptions",
                             "dev.corrosion.crdt.replica.ParkedValues",
                             "dev.corrosion.store.file.DatabaseLock",
+                            "dev.corrosion.store.sqlite.Indexes",
                             "dev.corrosion.store.sqlite.SqlErrors")),
             Map.entry(
                     "test",

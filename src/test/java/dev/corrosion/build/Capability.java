@@ -47,6 +47,9 @@ public enum Capability {
     /** {@code /proc} lists the threads of processes. */
     PROC(file -> Files.isDirectory(Path.of("/proc/self/task"))),
 
+    /** A C compiler and the headers of the C library are installed. */
+    C_COMPILER(file -> Files.isExecutable(Path.of("/usr/bin/cc")) && Files.exists(Path.of("/usr/include/unistd.h"))),
+
     /** {@code /dev/full} fails each write like a full disk. */
     FULL_DEVICE(file -> Files.isWritable(Path.of("/dev/full")));
 

@@ -121,7 +121,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         StartCheck check = StartCheck.run(
                 options.database(),
                 registry != null || !options.cluster().bootstrap().isEmpty(),
-                host.incidents());
+                host);
         Database database = host.openDatabase(options, replica);
         try {
             StartupState state = Futures.join(database.writeInternal(connection ->
@@ -234,7 +234,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
                 clocks,
                 new RowExpiry(context, clocks, antiEntropy, replication.writer(), readers),
                 new IdentityRenewal(context, replication.writer(), membership),
-                new DamageWatch(context, membership, antiEntropy.progress()),
+                new DamageWatch(context, membership, antiEntropy),
                 new Healing(context, antiEntropy, tombstones, this::carriedOver),
                 new HandOver(context, membership, seeds, antiEntropy.client(), replication.writer()));
         this.operations = new NodeOperations(

@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.internal.SeedRegistry;
+import dev.corrosion.node.damage.StartCheck;
 import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.schema.SchemaMigration;
@@ -55,6 +56,11 @@ public final class NodeProvider implements CorrosionProvider {
     /** Returns whether an error of SQLite says that its file is damaged. */
     public static boolean isDamage(Throwable failure) {
         return SqlErrors.isDamaged(failure);
+    }
+
+    /** See {@link StartCheck#setOldWalAside}. */
+    public static boolean setOldWalAside(Path database) {
+        return StartCheck.setOldWalAside(database);
     }
 
     /** See {@link StoredSchema#read}. */

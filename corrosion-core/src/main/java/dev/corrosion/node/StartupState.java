@@ -138,8 +138,7 @@ record StartupState(
     }
 
     SyncProgress progress(NodeContext context, MemberView view, Applier applier) {
-        Optional<String> reason =
-                healing ? Optional.of(Healing.reason(context.database().file())) : Optional.empty();
+        Optional<String> reason = healing ? Optional.of(Healing.reason()) : Optional.empty();
         return new SyncProgress(context, view, applier, start(context.self()), memory, reason, lostWrites);
     }
 

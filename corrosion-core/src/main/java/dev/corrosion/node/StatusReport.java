@@ -76,7 +76,7 @@ final class StatusReport {
         try {
             return database.read(task);
         } catch (CorrosionException e) {
-            if (SqlErrors.isDamaged(e)) {
+            if (SqlErrors.isBadRead(e)) {
                 return ifDamaged;
             }
             throw e;

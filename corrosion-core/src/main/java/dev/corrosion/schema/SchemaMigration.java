@@ -8,6 +8,7 @@ import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.internal.ReservedTables;
+import dev.corrosion.internal.WalFile;
 import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ public final class SchemaMigration {
         }
         SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);
-        // Not opened read-only, because SQLite would then leave its WAL files behind.
+        config.setReadOnly(WalFile.requiresReadOnly(database));
         Connection connection = config.createConnection("jdbc:sqlite:" + database.toAbsolutePath());
         try (Statement statement = connection.createStatement()) {
             statement.execute("PRAGMA query_only = ON");

@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.store.file.FileGuard;
 import dev.corrosion.store.file.FileLostException;
+import dev.corrosion.store.sqlite.DamageSigns;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -49,6 +50,7 @@ final class GroupCommit {
     private final FileGuard files;
     private final DiskState disk;
     private final Limits limits;
+    private final DamageSigns signs;
     private final Transaction transaction;
 
     /**
@@ -73,7 +75,9 @@ final class GroupCommit {
             FileGuard files,
             Lock commitLock,
             DiskState disk,
-            Limits limits) {
+            Limits limits,
+            DamageSigns signs) {
+        this.signs = signs;
         this.limits = limits;
         this.disk = disk;
         this.connection = connection;
@@ -140,7 +144,7 @@ final class GroupCommit {
             current = null;
             failed.add(new Failed(write, e));
             reportFailures();
-            if (SqlErrors.isFatal(e)) {
+            if (signs.endsWrites(e)) {
                 throw e;
             }
             return;
@@ -183,7 +187,8 @@ final class GroupCommit {
             return true;
         } catch (Throwable e) {
             Errors.awaitRoom(e);
-            boolean undone = shares && undo(e);
+            // SQLite refuses to commit a transaction that has met damage.
+            boolean undone = shares && !SqlErrors.isBadRead(e) && undo(e);
             List<PendingWrite<?>> again = new ArrayList<>();
             if (!undone) {
                 rollBack(e);
@@ -199,7 +204,7 @@ final class GroupCommit {
             }
             queue.requeue(again);
             current = null;
-            if (SqlErrors.isFatal(e)) {
+            if (signs.endsWrites(e)) {
                 reportFailures();
                 throw e;
             }
@@ -244,7 +249,7 @@ final class GroupCommit {
             completed.forEach(write -> failed.add(new Failed(write, e)));
             completed.clear();
             reportFailures();
-            if (SqlErrors.isFatal(e)) {
+            if (signs.endsWrites(e)) {
                 throw e;
             }
             return;
@@ -297,6 +302,7 @@ final class GroupCommit {
         for (Failed one : failed) {
             Throwable reason = one.reason();
             disk.failed(reason);
+            signs.report(reason);
             one.write()
                     .fail(reason instanceof SQLException e ? new CorrosionException(SqlErrors.explain(e), e) : reason);
         }

@@ -27,7 +27,7 @@ public interface WriteTask<T> {
     }
 
     /**
-     * Returns whether the task replaces the whole content with {@link DatabaseBackup#restore}, which is a transaction
+     * Returns whether the task replaces the whole content with {@link DatabaseBackup#restore} or VACUUM, which is a transaction
      * itself. The task then runs alone and outside a transaction, and an exception before the replacement rolls back
      * nothing.
      */

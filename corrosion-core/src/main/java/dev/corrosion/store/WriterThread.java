@@ -66,7 +66,7 @@ final class WriterThread implements AutoCloseable {
         this.setup = setup;
         this.watchdog = watchdog;
         this.checkpoints = checkpoints;
-        this.commits = new GroupCommit(connection, setup, queue, files, commitLock, disk, limits);
+        this.commits = new GroupCommit(connection, setup, queue, files, commitLock, disk, limits, damageSigns);
         this.disk = disk;
         this.thread = Threads.daemon("corrosion-writer", this::work);
         thread.start();
@@ -89,7 +89,7 @@ final class WriterThread implements AutoCloseable {
                 commits.run(write);
                 queue.recordUsage(write.lane(), System.nanoTime() - started);
                 if (externalFailure == null) {
-                    checkpoints.afterTransaction();
+                    checkpoint();
                 }
                 activity.end();
             }
@@ -102,6 +102,17 @@ final class WriterThread implements AutoCloseable {
         } finally {
             activity.end();
             finish();
+        }
+    }
+
+    private void checkpoint() throws SQLException {
+        try {
+            checkpoints.afterTransaction();
+        } catch (SQLException e) {
+            if (damageSigns.endsWrites(e)) {
+                throw e;
+            }
+            damageSigns.report(e); // the WAL keeps its content until the next checkpoint
         }
     }
 

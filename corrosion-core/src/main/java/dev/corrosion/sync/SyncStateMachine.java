@@ -78,7 +78,7 @@ public final class SyncStateMachine {
     private final InitialSync initial;
     private final Quorum quorum = new Quorum();
 
-    /** Why the files of the running node cannot be used any more. */
+    /** Why the files of the running node cannot be used. */
     private Optional<String> damage = Optional.empty();
 
     /** Why the node has not yet healed from earlier damage. */
@@ -166,9 +166,9 @@ public final class SyncStateMachine {
         return initial.phase() == SyncPhase.SEARCHING && !initial.hasCompared(member);
     }
 
-    /** Records that the files are damaged, which lasts until the node is opened again. */
-    public void damaged(String reason) {
-        damage = Optional.of(reason);
+    /** Records why the files are damaged or unreadable; empty if they can be used. */
+    public void damaged(Optional<String> reason) {
+        damage = reason;
     }
 
     /** Records why the node has not yet healed from earlier damage; empty once it has. */
@@ -350,9 +350,9 @@ public final class SyncStateMachine {
         };
     }
 
-    /** Returns the phase of the first copy, which this node tells others. */
+    /** Returns the phase of the first copy, which this node tells others. A damaged node is no source for them. */
     public SyncPhase phase() {
-        return initial.phase();
+        return damage.isPresent() ? SyncPhase.COPYING : initial.phase();
     }
 
     /** Returns whether the first copy is over, so that a restart may serve the database. */

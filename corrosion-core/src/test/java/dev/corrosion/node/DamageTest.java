@@ -76,6 +76,25 @@ class DamageTest {
     }
 
     @Test
+    void writeThatMeetsADamagedIndexLeadsToItsRebuild(@TempDir Path directory) throws SQLException {
+        try (TestCluster cluster = new TestCluster(directory)) {
+            Corrosion node = cluster.start("a");
+            node.write(FILL);
+            DiskDamage.zeroLeaf(cluster.database("a"), "sqlite_autoindex_todo_1");
+            Statement delete = Statement.of("DELETE FROM todo WHERE id <> '1'");
+
+            assertThatThrownBy(() -> node.write(delete)).hasMessageContaining("damaged");
+            await().until(() -> node.syncState().stopsRollout()
+                    || node.status().warnings().toString().contains("has rebuilt"));
+
+            assertThat(TestCluster.todos(node)).hasSize(500);
+            node.write(delete);
+            assertThat(TestCluster.todos(node)).hasSize(1);
+            assertThat(node.status().problems()).isEmpty();
+        }
+    }
+
+    @Test
     void fileThatIsEmptiedInUseKeepsItsWal(@TempDir Path directory) {
         try (TestCluster cluster = new TestCluster(directory)) {
             Corrosion node = cluster.start("a");

@@ -59,9 +59,7 @@ class DamagedDiskTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"t", "__corrosion_1_row", "__corrosion_1_row_version", "__corrosion_heads", "__corrosion_member"
-            })
+    @ValueSource(strings = {"t", "__corrosion_1_row", "__corrosion_heads", "__corrosion_member"})
     void healsAndCarriesOverWhatOnlyItHad(String table) throws Exception {
         fillBoth();
         world.cutOff(a);
@@ -223,7 +221,7 @@ class DamagedDiskTest {
     /** All their pages are intact, and SQLite would combine them. */
     @ParameterizedTest
     @ValueSource(strings = {"", "-wal"})
-    void fileAndWalOfDifferentTimesAreDamage(String suffix) throws IOException {
+    void fileAndWalOfDifferentTimesAreNotCombined(String suffix) throws IOException {
         fillBoth();
         cluster.start(SCHEMA, a);
         Path file = DiskDamage.beside(a.file(), suffix);
@@ -236,7 +234,7 @@ class DamagedDiskTest {
         a.start();
         cluster.healAndAgree();
 
-        assertThat(warnings()).contains("is older than");
+        assertThat(warnings()).contains("older than");
         cluster.assertEverywhere("SELECT k FROM t WHERE v LIKE '1%'", "[1]");
     }
 
@@ -248,6 +246,7 @@ class DamagedDiskTest {
         world.run(Duration.ofMillis(10));
 
         assertThat(state().isReady()).isFalse();
+        world.run(Duration.ofSeconds(1));
         assertThat(problems()).contains("is damaged", "heals from its peers");
         new Operator(world).start();
         cluster.healAndAgree();

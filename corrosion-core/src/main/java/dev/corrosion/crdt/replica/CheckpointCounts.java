@@ -6,7 +6,6 @@ import dev.corrosion.store.file.FileCheck;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Counts the checkpoints of a database, by which a file and a WAL of different times are told apart. SQLite would combine their pages,
@@ -61,29 +60,42 @@ public final class CheckpointCounts {
         }
     }
 
+    /** The age of a WAL, compared with its file. */
+    public enum WalAge {
+        OLDER,
+        /** The counts are equal or missing. */
+        UNKNOWN,
+        NEWER,
+        /** The file lacks a checkpoint that was complete before the WAL was written. */
+        TOO_NEW
+    }
+
     /**
-     * Returns the proof that a file and its WAL do not belong together, if there is any.
+     * Compares a WAL with its file.
      *
      * @param both reads the file with its WAL
      * @param alone reads only the file, which a crash during a checkpoint may have left unreadable
      */
-    public static Optional<String> mismatch(Connection both, Connection alone) throws SQLException {
+    public static WalAge compare(Connection both, Connection alone) throws SQLException {
         ActorId actor = Identity.currentIfAny(both);
         if (actor == null) {
-            return Optional.empty();
+            return WalAge.UNKNOWN;
         }
         Long begun = InternalTables.meta(both, begun(actor));
         Long done = InternalTables.meta(both, done(actor));
         try {
             Long inFile = InternalTables.meta(alone, begun(actor));
             if (inFile != null && begun != null && begun < inFile) {
-                return Optional.of("its WAL is older than it is");
+                return WalAge.OLDER;
             }
             boolean older = done != null
-                    && (inFile == null ? FileCheck.damage(alone, false).isEmpty() : inFile < done);
-            return older ? Optional.of("it is older than its WAL") : Optional.empty();
+                    && (inFile == null ? FileCheck.find(alone, false).isEmpty() : inFile < done);
+            if (older) {
+                return WalAge.TOO_NEW;
+            }
+            return begun == null || begun.equals(inFile) ? WalAge.UNKNOWN : WalAge.NEWER;
         } catch (SQLException e) {
-            return Optional.empty();
+            return WalAge.UNKNOWN;
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.store.sqlite.Indexes;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -56,6 +57,20 @@ final class InternalTables {
                     + SqlErrors.START_ANEW);
         }
         Tombstones.prepare(connection);
+        refreshIndexes(connection);
+    }
+
+    /** Rebuilds the indexes that another SQLite has computed: before an upgrade, or on the node that wrote a snapshot or a backup. */
+    private static void refreshIndexes(Connection connection) throws SQLException {
+        String builder = String.join(
+                " ",
+                connection.getMetaData().getDatabaseProductVersion(),
+                System.getProperty("os.name"),
+                System.getProperty("os.arch"));
+        String same = "SELECT 1 FROM __corrosion_meta WHERE name = 'indexed_by' AND value = ?";
+        if (PlainSql.number(connection, same, builder) == 0 && Indexes.rebuildComputed(connection)) {
+            PlainSql.update(connection, "REPLACE INTO __corrosion_meta VALUES ('indexed_by', ?)", builder);
+        }
     }
 
     /** Returns the number stored under a name, or null. */

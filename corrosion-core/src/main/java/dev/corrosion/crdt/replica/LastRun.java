@@ -38,6 +38,11 @@ public record LastRun(
         return version > 0 || closed || Boolean.TRUE.equals(members);
     }
 
+    /** Returns whether this run was stopped in order, and a database has all that it wrote. */
+    public boolean endedWith(Connection database) throws SQLException {
+        return closed && actor.equals(Identity.currentIfAny(database)) && Identity.lastVersion(database) == version;
+    }
+
     /** Returns how many of the versions that this run had on disk a database of the same actor lacks. */
     public long lostBy(Connection database) throws SQLException {
         boolean isOwn = actor.equals(Identity.currentIfAny(database));

@@ -47,6 +47,9 @@ public final class SyncProgress {
 
     private static final int LOG_TICKS = 100;
 
+    /** Slow ticks after which a node repeats that it waits for an operator. */
+    private static final int REMINDER_TICKS = 60;
+
     private record DatedView(QuorumView quorum, long at) {}
 
     private final NodeContext context;
@@ -71,6 +74,7 @@ public final class SyncProgress {
     private boolean clearing;
     private boolean ticking;
     private int ticks;
+    private int notReadyTicks;
 
     /**
      * Creates the state.
@@ -185,7 +189,7 @@ public final class SyncProgress {
     }
 
     /** See {@link SyncStateMachine#damaged}. Any thread. */
-    public void damaged(String reason) {
+    public void damaged(Optional<String> reason) {
         context.loop().execute(() -> {
             machine.damaged(reason);
             update();
@@ -310,6 +314,11 @@ public final class SyncProgress {
         dismissReplaced();
         update();
         store();
+        notReadyTicks = state.stopsRollout() && !state.copying() ? notReadyTicks + 1 : 0;
+        if (notReadyTicks == REMINDER_TICKS) {
+            notReadyTicks = 0;
+            logNotReady(state);
+        }
         context.loop().scheduleTick(SLOW_TICK, this::slowTick);
     }
 

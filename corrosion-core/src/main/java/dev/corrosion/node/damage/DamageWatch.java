@@ -1,15 +1,21 @@
 package dev.corrosion.node.damage;
 
-import dev.corrosion.CorrosionException;
-import dev.corrosion.node.antientropy.SyncProgress;
+import dev.corrosion.internal.FileMode;
+import dev.corrosion.node.antientropy.AntiEntropy;
 import dev.corrosion.node.runtime.EventLoop;
+import dev.corrosion.node.runtime.Incidents;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.file.FileCheck;
 import dev.corrosion.store.sqlite.SqlErrors;
+import java.io.IOException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -17,8 +23,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Notices damage while the node runs. An error is only a sign, since a statement or a failed read can cause it too, so the file is checked. A
- * damaged node writes nothing more and is not ready, and heals when it is opened again. Thread-safe.
+ * Takes the steps of a {@link Repair} while the node runs. An error is only a sign, since a statement or a failed read can cause it too, so
+ * the file is checked. A node whose rows are damaged writes nothing more and is not ready. It answers with what it can read until a healthy
+ * member has answered, and heals when it is opened again. Thread-safe.
  */
 public final class DamageWatch implements AutoCloseable {
 
@@ -28,106 +35,188 @@ public final class DamageWatch implements AutoCloseable {
     /** A large file is checked less often, so that the checks take at most one part in this many of the time. */
     private static final int TIME_SHARE = 100;
 
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
     private final Database database;
     private final EventLoop loop;
+    private final Incidents incidents;
     private final MemberView members;
-    private final SyncProgress progress;
+    private final AntiEntropy antiEntropy;
     private final ExecutorService checks;
     private final Runnable stop;
-    private final AtomicBoolean queued = new AtomicBoolean();
-    private final CompletableFuture<Boolean> healable = new CompletableFuture<>();
+
+    /** Whether a repair, or the pause after it, is in progress. */
+    private final AtomicBoolean busy = new AtomicBoolean();
+
+    /** Whether there has been a sign since the last check began. */
+    private final AtomicBoolean suspect = new AtomicBoolean();
+
+    private final CompletableFuture<Void> healable = new CompletableFuture<>();
+    private volatile boolean damaged;
     private volatile boolean willReopen;
     private volatile long restsUntil;
 
-    public DamageWatch(NodeContext context, MemberView members, SyncProgress progress) {
+    public DamageWatch(NodeContext context, MemberView members, AntiEntropy antiEntropy) {
         this.database = context.database();
         this.loop = context.loop();
+        this.incidents = context.host().incidents();
         this.restsUntil = loop.now();
         this.members = members;
-        this.progress = progress;
+        this.antiEntropy = antiEntropy;
         this.checks = context.host().newExecutor("check", 1, 1);
         this.stop = context.host().every("check", INTERVAL, this::checkIfRested);
     }
 
     public void start() {
-        database.damageSigns().listen(() -> request(true));
+        database.damageSigns().listen(() -> {
+            suspect.set(true);
+            begin();
+        });
     }
 
     /** Promises to close and open the node if it is damaged and can heal. */
     @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
     public void whenReopeningHelps(Runnable reopen) {
         willReopen = true;
-        healable.thenAccept(helps -> {
-            if (helps) {
-                reopen.run();
-            }
-        });
+        healable.thenRun(reopen);
     }
 
     public boolean isDamaged() {
-        return healable.isDone();
+        return damaged;
     }
 
     private void checkIfRested() {
         if (loop.now() - restsUntil >= 0) {
-            request(false);
+            begin();
         }
     }
 
-    private void request(boolean thorough) {
-        if (!isDamaged() && queued.compareAndSet(false, true)) {
-            try {
-                checks.execute(() -> check(thorough));
-            } catch (RejectedExecutionException e) {
-                queued.set(false); // the node is closed
-            }
+    private void begin() {
+        if (busy.compareAndSet(false, true)) {
+            proceed(new Repair(database.file(), incidents, this::hasMembers), suspect.get());
         }
     }
 
-    private void check(boolean thorough) {
-        queued.set(false);
-        if (!isDamaged()) {
-            long begun = loop.now();
-            database.writerFailure()
-                    .filter(FileCheck::isProof)
-                    .map(DamageWatch::reason)
-                    .or(() -> read(thorough).filter(damage -> read(thorough).equals(Optional.of(damage))))
-                    .ifPresent(this::found);
-            restsUntil = begun + (loop.now() - begun) * TIME_SHARE;
-        }
+    private boolean hasMembers() {
+        return !members.members().isEmpty();
     }
 
-    private Optional<String> read(boolean thorough) {
+    private void proceed(Repair repair, boolean thorough) {
         try {
-            return database.read(connection -> FileCheck.damage(connection, thorough), INTERVAL);
-        } catch (CorrosionException e) {
-            // Any other failure proves nothing, and the next sign or interval checks again.
-            return SqlErrors.isDamaged(e) ? Optional.of(reason(e)) : Optional.empty();
+            checks.execute(() -> step(repair, thorough));
+        } catch (RejectedExecutionException e) {
+            busy.set(false); // the node is closed
         }
     }
 
-    private static String reason(Throwable failure) {
-        Throwable cause = failure;
-        while (!(cause instanceof SQLException) && cause.getCause() != null) {
-            cause = cause.getCause();
+    private void step(Repair repair, boolean thorough) {
+        suspect.set(false);
+        long begun = loop.now();
+        Repair.Step step = next(repair, thorough);
+        Duration taken = Duration.ofNanos(loop.now() - begun);
+        restsUntil = begun + taken.toNanos() * TIME_SHARE;
+        Duration pause = RETRY.plus(taken);
+        switch (step.action()) {
+            case NONE -> {
+                antiEntropy.progress().damaged(Optional.empty());
+                loop.schedule(pause, () -> {
+                    busy.set(false);
+                    if (suspect.get()) {
+                        begin();
+                    }
+                });
+            }
+            case READ_AGAIN -> {
+                show(step.reason() + ". The node goes on when reads work again");
+                loop.schedule(pause, () -> proceed(repair, false)); // the failed reads explain the sign
+            }
+            case REBUILD -> rebuild(repair, step.reason(), thorough, pause);
+            case REPLACE -> found(step.reason());
         }
-        return cause instanceof SQLException sql ? SqlErrors.reason(sql) : cause.toString();
+    }
+
+    private Repair.Step next(Repair repair, boolean thorough) {
+        Optional<Throwable> proof = database.writerFailure().filter(FileCheck::isProof);
+        if (proof.isPresent()) {
+            return new Repair.Step(Repair.Action.REPLACE, SqlErrors.reasonIn(proof.get()));
+        }
+        try {
+            return repair.next(() -> database.read(connection -> Repair.find(connection, thorough), INTERVAL));
+        } catch (SQLException | RuntimeException e) {
+            // That proves nothing, and the next sign or interval checks again.
+            if (thorough) {
+                incidents.report(
+                        "check",
+                        "SQLite reported a bad read of the database " + database.file()
+                                + ", and the check of the file did not finish: " + e.getMessage());
+            }
+            return new Repair.Step(Repair.Action.NONE, "");
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
+    private void rebuild(Repair repair, String reason, boolean thorough, Duration pause) {
+        WriteTask<Boolean> task = new WriteTask<>() {
+            @Override
+            public Boolean run(Connection connection) throws SQLException {
+                repair.rebuild(connection);
+                return true;
+            }
+
+            @Override
+            public boolean replacesContent() {
+                return true;
+            }
+        };
+        database.writeInternal(task).whenComplete((done, failure) -> {
+            if (failure != null) {
+                show(repair.rebuildFailure(reason, String.valueOf(failure.getMessage())));
+            }
+            loop.schedule(failure == null ? Duration.ZERO : pause, () -> proceed(repair, thorough));
+        });
     }
 
     private void found(String damage) {
-        boolean hasMembers = !members.members().isEmpty();
-        String remedy;
-        if (!hasMembers) {
-            remedy = "No other node is known to have its data, so stop this one. "
-                    + StartCheck.restoreAdvice(database.file());
-        } else if (willReopen) {
-            remedy = "The node is opened again, and heals from its peers";
-        } else {
-            remedy = "Restart the application: the node then heals from its peers";
+        damaged = true;
+        String problem = "the database " + database.file() + " is damaged (" + damage + "). ";
+        try {
+            FileMode.createPrivate(DamagedFiles.checkRequest(database.file()));
+        } catch (IOException e) {
+            incidents.report("check", "the next start may miss the damage, since it could not be recorded: " + e);
         }
-        progress.damaged("the database " + database.file() + " is damaged (" + damage + "). " + remedy);
+        if (hasMembers()) {
+            show(problem + "The node keeps its files until a healthy member answers. " + Repair.adviceInCluster());
+            loop.execute(() -> askMember(problem, 0));
+        } else {
+            show(problem + "No other node is known to have its data, so stop this one. "
+                    + Repair.adviceAlone(database.file()));
+        }
         database.endWrites(damage);
-        healable.complete(hasMembers);
+    }
+
+    /** Asks the members in turn until one has intact data. On the event loop. */
+    @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
+    private void askMember(String problem, int turn) {
+        List<MemberRecord> present =
+                members.members().stream().filter(MemberRecord::isPresent).toList();
+        CompletableFuture<Boolean> answer = present.isEmpty()
+                ? CompletableFuture.completedFuture(false)
+                : antiEntropy.client().isSource(present.get(turn % present.size()));
+        answer.thenAccept(healthy -> {
+            if (healthy) {
+                show(problem
+                        + (willReopen
+                                ? "The node is opened again, and heals from its peers"
+                                : "Restart the application: the node then heals from its peers"));
+                healable.complete(null);
+            } else {
+                loop.schedule(RETRY, () -> askMember(problem, turn + 1));
+            }
+        });
+    }
+
+    private void show(String problem) {
+        antiEntropy.progress().damaged(Optional.of(problem));
     }
 
     @Override

@@ -80,6 +80,24 @@ record DamagedFiles(Path database, Path directory) {
                 return; // the start has failed before
             }
         }
+        copyWal(database, finding);
+    }
+
+    /** Takes away a WAL that does not belong to the database, with its index, and keeps a copy. */
+    static void setWalAside(Path database, String finding) throws IOException {
+        copyWal(database, finding);
+        for (String suffix : List.of("-shm", ".shm-link", ".wal-link", "-wal")) {
+            Files.deleteIfExists(with(database, suffix));
+        }
+        Directories.flushAbove(database);
+    }
+
+    /** Returns the file by which a running node asks the next start for a thorough check. */
+    static Path checkRequest(Path database) {
+        return with(database, ".check");
+    }
+
+    private static void copyWal(Path database, String finding) throws IOException {
         Path kept = stage(database, finding).resolve(database.getFileName());
         for (String suffix : List.of("-wal", ".wal-link", ".actor")) {
             if (Files.exists(with(database, suffix))) {

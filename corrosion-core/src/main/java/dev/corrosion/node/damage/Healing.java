@@ -56,10 +56,9 @@ public final class Healing implements AutoCloseable {
     }
 
     /** Returns why a node that begins to heal is not ready. */
-    public static String reason(Path database) {
-        return "the database was damaged, and this node waits for a member that has the data. Start the members that are stopped."
-                + " If all are lost or damaged, stop this node. "
-                + StartCheck.restoreAdvice(database);
+    public static String reason() {
+        return "the database was damaged, and this node waits for a member that has the data. "
+                + Repair.adviceInCluster();
     }
 
     /** Finds the damaged files, and begins to heal if {@link StartCheck#isHealedBy} has said so. */
@@ -151,6 +150,12 @@ public final class Healing implements AutoCloseable {
         context.database()
                 .writeInternal(
                         new CarryOver(copy.connection(), context, tombstones, antiEntropy.leftOut(), this::committed))
+                .thenApply(result -> {
+                    if (result.unreadable() > 0 || !result.complete()) {
+                        copy.requireReadable();
+                    }
+                    return result;
+                })
                 .whenComplete((result, failure) -> copy.close())
                 .thenCompose(result -> context.database().durable().thenApply(done -> result))
                 .whenComplete((result, failure) -> {

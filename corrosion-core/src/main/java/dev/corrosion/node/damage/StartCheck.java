@@ -2,25 +2,30 @@ package dev.corrosion.node.damage;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Synchronous;
 import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.crdt.replica.CheckpointCounts;
+import dev.corrosion.crdt.replica.CheckpointCounts.WalAge;
 import dev.corrosion.crdt.replica.DamagedRows;
 import dev.corrosion.crdt.replica.LastRun;
 import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.node.members.MemberStore;
+import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.runtime.Incidents;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.file.DatabaseLock;
 import dev.corrosion.store.file.FileCheck;
+import dev.corrosion.store.file.Finding;
+import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,24 +34,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Examines the files of a database before SQLite may change them, and sets them aside if they are damaged. It acts on proof only: SQLite
- * reports damage, or the file beside the database shows that it had more.
+ * Examines the files of a database before SQLite may change them, and takes the steps of a {@link Repair}. It acts on proof only:
+ * SQLite reports damage, or the file beside the database shows that it had more.
  */
 public final class StartCheck {
 
     private static final Logger log = LoggerFactory.getLogger(StartCheck.class);
 
+    /** Failed reads are repeated for ten seconds. */
+    private static final int READ_ATTEMPTS = 40;
+
+    private static final Duration READ_PAUSE = Duration.ofMillis(250);
+
     private final Path file;
     private final Incidents incidents;
-    private final @Nullable LastRun last;
-    private @Nullable String damage;
+    private @Nullable LastRun last;
     private @Nullable List<MemberRecord> members;
+
+    /** Versions that were on disk, and that the database lacks. */
+    private long lost;
+
     private boolean lostWrites;
 
-    private StartCheck(Path file, Incidents incidents) throws IOException {
+    private StartCheck(Path file, Incidents incidents) {
         this.file = file;
         this.incidents = incidents;
-        this.last = readLastRun(file);
     }
 
     private static @Nullable LastRun readLastRun(Path file) {
@@ -64,14 +76,13 @@ public final class StartCheck {
      * @throws OpeningException if it is damaged and the node has had no members; its files then stay in place
      */
     @SuppressWarnings("try") // the lock is only held
-    public static StartCheck run(Path database, boolean expectsPeers, Incidents incidents) {
+    public static StartCheck run(Path database, boolean expectsPeers, Host host) {
         Path file = DatabaseLock.realPath(database);
         try (DatabaseLock lock = DatabaseLock.take(file)) {
             DamagedFiles.finishSettingAside(file);
-            StartCheck check = new StartCheck(file, incidents);
-            check.examine();
-            check.confirm();
-            check.act(expectsPeers);
+            StartCheck check = new StartCheck(file, host.incidents());
+            check.repair(expectsPeers, host);
+            Files.deleteIfExists(DamagedFiles.checkRequest(file));
             return check;
         } catch (IOException e) {
             throw new CorrosionException(
@@ -79,87 +90,148 @@ public final class StartCheck {
         }
     }
 
-    private void examine() throws IOException {
-        if (size(file) > 0) {
-            examineContent();
-        } else if (size(DamagedFiles.with(file, "-wal")) > 0) {
-            damage = (Files.exists(file) ? "it is empty" : "it is missing") + ", but its WAL is not";
-        } else if (last != null && last.hadContent()) {
-            if (!Files.exists(file) || last.sameFile()) {
-                damage = (Files.exists(file) ? "it is empty" : "it is missing") + ", although the node has run with it";
-            } else {
-                reportReplacement("an empty file");
-            }
+    /** Takes only the step for a WAL that is older than its database, and returns whether there was one. */
+    @SuppressWarnings("try") // the lock is only held
+    public static boolean setOldWalAside(Path database) {
+        Path file = DatabaseLock.realPath(database);
+        try (DatabaseLock lock = DatabaseLock.take(file)) {
+            DamagedFiles.finishSettingAside(file);
+            return OldWal.setAside(file, readLastRun(file));
+        } catch (IOException | SQLException | CorrosionException e) {
+            return false; // the start of the node tries again, and reports what lasts
         }
     }
 
-    /** SQLite reports some failed reads as damage. One that lasts also fails a plain read, and one that passes is not found again. */
-    private void confirm() throws IOException {
-        String first = damage;
-        if (first == null) {
-            return;
-        }
-        for (Path part : List.of(file, DamagedFiles.with(file, "-wal"))) {
-            if (!Files.notExists(part)) {
-                Files.copy(part, OutputStream.nullOutputStream());
-            }
-        }
-        damage = null;
-        examine();
-        if (damage != null && !damage.equals(first)) {
-            throw new IOException("two checks disagree (" + first + "; " + damage + "), so the disk may be failing");
-        }
-    }
-
-    private static long size(Path file) throws IOException {
-        return Files.exists(file) ? Files.size(file) : 0;
-    }
-
-    private void examineContent() throws IOException {
-        // Pages of different times can only meet if the WAL is used.
-        boolean hasWal = size(DamagedFiles.with(file, "-wal")) > 0;
-        boolean thorough = hasWal || (last != null && !last.closed());
-        try (Connection connection = FileCheck.openUnchanged(file)) {
-            damage = FileCheck.damage(connection, thorough).orElse(null);
-            if (damage == null && hasWal) {
-                damage = mismatch(connection).orElse(null);
-            }
-            // A backup is not in WAL mode before a node has opened it.
-            if (damage == null
-                    && last != null
-                    && PlainSql.texts(connection, "PRAGMA journal_mode").contains("wal")) {
-                compare(connection, last);
-            }
-        } catch (SQLException e) {
-            if (SqlErrors.isDamaged(e)) {
-                damage = SqlErrors.reason(e);
-            } else {
+    private void repair(boolean expectsPeers, Host host) throws IOException {
+        Repair repair = new Repair(file, incidents, () -> hasHadMembers(readMembers(), expectsPeers));
+        int failedReads = 0;
+        while (true) {
+            Repair.Step step;
+            try {
+                step = repair.next(this::examine);
+            } catch (SQLException e) {
                 log.debug("Failed to check the database {}: {}", file, e.toString()); // opening it reports what lasts
+                return;
+            }
+            switch (step.action()) {
+                case READ_AGAIN -> {
+                    if (++failedReads == READ_ATTEMPTS) {
+                        throw new CorrosionException(step.reason());
+                    }
+                    host.pause(READ_PAUSE);
+                }
+                case REBUILD -> {
+                    reportLoss(); // while the WAL is unchanged
+                    rebuild(repair, step.reason());
+                }
+                case REPLACE -> {
+                    replace(step.reason(), expectsPeers);
+                    return;
+                }
+                case NONE -> {
+                    reportLoss();
+                    return;
+                }
             }
         }
     }
 
-    private Optional<String> mismatch(Connection connection) throws SQLException {
-        Connection alone;
-        try {
-            alone = FileCheck.openWithoutWal(file);
-        } catch (SQLException e) {
-            return Optional.empty(); // a crash during a checkpoint leaves a file that needs its WAL
+    private Optional<Finding> examine() throws IOException, SQLException {
+        last = readLastRun(file);
+        if (size(file) > 0) {
+            return examineContent();
         }
-        try (alone) {
-            return CheckpointCounts.mismatch(connection, alone);
+        String state = Files.exists(file) ? "it is empty" : "it is missing";
+        if (walBytes() > 0) {
+            return Optional.of(Finding.ofContent(state + ", but its WAL is not"));
+        }
+        if (last != null && last.hadContent()) {
+            if (!Files.exists(file) || last.sameFile()) {
+                return Optional.of(Finding.ofContent(state + ", although the node has run with it"));
+            }
+            reportReplacement("an empty file");
+        }
+        return Optional.empty();
+    }
+
+    /** A file of which the disk cannot tell whether it exists does not count as missing. */
+    private static long size(Path file) throws IOException {
+        return Files.notExists(file) ? 0 : Files.size(file);
+    }
+
+    private long walBytes() throws IOException {
+        return size(DamagedFiles.with(file, "-wal"));
+    }
+
+    private Optional<Finding> examineContent() throws IOException, SQLException {
+        LastRun run = last;
+        OldWal.setAside(file, run);
+        boolean hasWal = walBytes() > 0;
+        boolean crashed = hasWal || (run != null && !run.closed());
+        try (Connection connection = FileCheck.openUnchanged(file)) {
+            WalAge age = hasWal ? walAge(connection) : WalAge.UNKNOWN;
+            if (age == WalAge.OLDER || age == WalAge.TOO_NEW) {
+                return Optional.of(Finding.ofContent(
+                        age == WalAge.OLDER ? "its WAL is older than it is" : "it is older than its WAL"));
+            }
+            // A crash alone damages nothing, so it is a reason for the thorough check only where that is cheap.
+            long bytes =
+                    PlainSql.number(connection, "PRAGMA page_count") * PlainSql.number(connection, "PRAGMA page_size");
+            boolean thorough =
+                    (crashed && bytes <= FileCheck.CACHE_BYTES) || Files.exists(DamagedFiles.checkRequest(file));
+            Optional<Finding> found = Repair.find(connection, thorough);
+            // A backup is not in WAL mode before a node has opened it.
+            if (run == null
+                    || found.filter(finding -> finding.kind() == Finding.Kind.CONTENT)
+                            .isPresent()
+                    || !PlainSql.texts(connection, "PRAGMA journal_mode").contains("wal")) {
+                return found;
+            }
+            if (run.hadContent() && PlainSql.number(connection, "SELECT count(*) FROM sqlite_schema") == 0) {
+                return Optional.of(Finding.ofContent("it has no tables, although the node has run with it"));
+            }
+            try {
+                lost = run.lostBy(connection);
+            } catch (SQLException e) {
+                if (found.isEmpty()) {
+                    throw e;
+                }
+                return found; // the query needs an index that has to be rebuilt first
+            }
+            if (lost == 0 || run.closed()) {
+                return found;
+            }
+            // With a part of the WAL gone, the tables may have pages of different times too.
+            return (found.isEmpty() && !thorough ? FileCheck.find(connection, true) : found)
+                    .map(finding -> finding.isDamage() ? Finding.ofContent(finding.text()) : finding);
         }
     }
 
-    private void compare(Connection connection, LastRun run) throws SQLException, IOException {
-        if (run.hadContent() && PlainSql.number(connection, "SELECT count(*) FROM sqlite_schema") == 0) {
-            damage = "it has no tables, although the node has run with it";
+    private WalAge walAge(Connection connection) {
+        try (Connection alone = FileCheck.openWithoutWal(file)) {
+            return CheckpointCounts.compare(connection, alone);
+        } catch (SQLException | RuntimeException e) {
+            return WalAge.UNKNOWN; // a crash during a checkpoint leaves a file that needs its WAL, and the check of the
+            // pages follows
+        }
+    }
+
+    private void rebuild(Repair repair, String reason) {
+        try (Connection writer = ConnectionFactory.openWriter(file, Synchronous.FULL)) {
+            repair.rebuild(writer);
+        } catch (SQLException e) {
+            throw new CorrosionException(repair.rebuildFailure(reason, SqlErrors.explain(e)), e);
+        }
+    }
+
+    private void reportLoss() throws IOException {
+        LastRun run = last;
+        if (run == null || lost == 0) {
             return;
         }
-        long lost = run.lostBy(connection);
-        if (lost > 0 && run.closed()) {
+        if (run.closed()) {
             reportReplacement("an older copy");
-        } else if (lost > 0) {
+        } else {
             lostWrites = true;
             DamagedFiles.keepWal(
                     file,
@@ -178,28 +250,19 @@ public final class StartCheck {
                         + ", so the writes that only this node had are gone");
     }
 
-    private void act(boolean expectsPeers) throws IOException {
-        if (damage == null) {
-            return;
-        }
+    private void replace(String damage, boolean expectsPeers) throws IOException {
         members = readMembers();
-        if (!hasHadMembers(expectsPeers)) {
+        if (!hasHadMembers(members, expectsPeers)) {
             throw OpeningException.damaged(
                     file,
                     "the database " + file + " is damaged (" + damage
-                            + "), and no other node is known to have its data. " + restoreAdvice(file)
-                            + ". Without a backup, the node then starts empty");
+                            + "), and no other node is known to have its data. "
+                            + (size(file) > 0 && walBytes() > 0 ? OldWal.advice(file) : "") + Repair.adviceAlone(file));
         }
         DamagedFiles.setAside(file, "the database was damaged (" + damage + ")");
     }
 
-    static String restoreAdvice(Path file) {
-        return "Move " + file
-                + " away, with every other file whose name begins like it, and restore the newest backup with"
-                + " 'corrosion restore BACKUP --directory " + file.getParent() + "'";
-    }
-
-    private boolean hasHadMembers(boolean expectsPeers) throws IOException {
+    private boolean hasHadMembers(@Nullable List<MemberRecord> members, boolean expectsPeers) throws IOException {
         if ((members != null && !members.isEmpty())
                 || DamagedFiles.list(file).stream().anyMatch(DamagedFiles::isHealing)) {
             return true;

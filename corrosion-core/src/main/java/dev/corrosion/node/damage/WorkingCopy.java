@@ -3,6 +3,7 @@ package dev.corrosion.node.damage;
 import dev.corrosion.store.file.FileCheck;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -64,6 +65,15 @@ final class WorkingCopy implements AutoCloseable {
     private static void delete(Path file) throws IOException {
         for (String suffix : List.of("-wal", "-shm", "")) {
             Files.deleteIfExists(DamagedFiles.with(file, suffix));
+        }
+    }
+
+    /** Fails while the disk fails reads, for which no row may be given up. */
+    void requireReadable() {
+        try {
+            FileCheck.requireReadable(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

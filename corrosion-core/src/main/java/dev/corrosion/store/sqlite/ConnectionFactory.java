@@ -186,7 +186,8 @@ public final class ConnectionFactory {
         int code = SqlErrors.code(e);
         if (code == SqlErrors.NOT_A_DATABASE || code == SqlErrors.CORRUPT) {
             return new CorrosionException(
-                    "the file " + file + " is damaged or not a SQLite database (" + SqlErrors.reason(e) + "); "
+                    "the file " + file + " is damaged or not a SQLite database (" + SqlErrors.reason(e)
+                            + "), or the disk has failed a read. If the error lasts although the disk works, "
                             + SqlErrors.START_ANEW,
                     e);
         }

@@ -1,9 +1,11 @@
 package dev.corrosion.store.sqlite;
 
-/** Passes on the errors of all connections of a database that say that its file is damaged. Thread-safe. */
+import org.jspecify.annotations.Nullable;
+
+/** Passes on the errors of all connections of a database after which its file must be checked. Thread-safe. */
 public final class DamageSigns {
 
-    private volatile Runnable listener = () -> {};
+    private volatile @Nullable Runnable listener;
 
     /** Sets the listener, which must not block. */
     public void listen(Runnable listener) {
@@ -12,8 +14,14 @@ public final class DamageSigns {
 
     /** Takes a failure of any kind. */
     public void report(Throwable failure) {
-        if (SqlErrors.isDamaged(failure)) {
-            listener.run();
+        Runnable checker = listener;
+        if (checker != null && SqlErrors.isBadRead(failure)) {
+            checker.run();
         }
+    }
+
+    /** Returns whether a failure ends the writer at once. After a bad read the listener decides that, if there is one. */
+    public boolean endsWrites(Throwable failure) {
+        return SqlErrors.isFatal(failure) && (listener == null || !SqlErrors.isBadRead(failure));
     }
 }

@@ -56,6 +56,11 @@ public final class SqlErrors {
             SQLiteErrorCode.SQLITE_IOERR_DELETE,
             SQLiteErrorCode.SQLITE_IOERR_DELETE_NOENT);
 
+    private static final Set<SQLiteErrorCode> FAILED_READS = EnumSet.of(
+            SQLiteErrorCode.SQLITE_IOERR_READ,
+            SQLiteErrorCode.SQLITE_IOERR_CORRUPTFS,
+            SQLiteErrorCode.SQLITE_IOERR_FSTAT);
+
     private static final String NO_MEMORY =
             ". SQLite could not allocate memory, which it does outside the Java heap; give the process more memory,"
                     + " or read and write less at once";
@@ -120,6 +125,12 @@ public final class SqlErrors {
         return SqliteMessages.reason(e);
     }
 
+    /** Returns the message of SQLite among the causes of a failure, or else the failure as text. */
+    public static String reasonIn(Throwable failure) {
+        SQLException sql = cause(failure, any -> true);
+        return sql == null ? failure.toString() : reason(sql);
+    }
+
     /** Returns the message of SQLite, with advice if the statement is not the cause. */
     public static String explain(SQLException e) {
         String advice =
@@ -128,14 +139,14 @@ public final class SqlErrors {
                         ". The disk is full for the database, its WAL or SQLite's temporary files (in"
                                 + " SQLITE_TMPDIR, otherwise in /var/tmp or /tmp): make room on the disk. A node that"
                                 + " is running then recovers without a restart";
-                    case IO_ERROR -> isUnrelatedToFiles(e) ? adviceIfUnrelated(e) : DISK_FAILED;
+                    case IO_ERROR -> isUnrelatedToFiles(e) || isFailedRead(e) ? adviceIfUnrelated(e) : DISK_FAILED;
                     case NO_MEMORY_LEFT -> NO_MEMORY;
                     case CANNOT_OPEN ->
                         ". A database file or a temporary file cannot be opened: check the permissions, the"
                                 + " directory for temporary files (SQLITE_TMPDIR) and the limit of open files"
                                 + " (ulimit -n)";
                     case CORRUPT, NOT_A_DATABASE ->
-                        ". The database file is damaged; the status of the node says how it heals";
+                        ". The database file is damaged, or the disk has failed a read; the status of the node says which";
                     case READ_ONLY ->
                         ". The database file or its directory is not writable: check the permissions and the mount"
                                 + " options";
@@ -176,6 +187,15 @@ public final class SqlErrors {
     /** Returns whether the error says that the file is damaged or not a database. */
     public static boolean isDamaged(Throwable e) {
         return cause(e, SqlErrors::isDamage) != null;
+    }
+
+    /** Returns whether a read has failed, or has returned something wrong. SQLite does not always tell these apart. */
+    public static boolean isBadRead(Throwable e) {
+        return cause(e, sql -> isDamage(sql) || isFailedRead(sql)) != null;
+    }
+
+    private static boolean isFailedRead(SQLException e) {
+        return e instanceof SQLiteException known && FAILED_READS.contains(known.getResultCode());
     }
 
     private static @Nullable SQLException cause(Throwable e, Predicate<SQLException> wanted) {

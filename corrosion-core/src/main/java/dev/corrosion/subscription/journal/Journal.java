@@ -5,6 +5,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionLimits;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.WriteTask;
+import dev.corrosion.store.file.FileCheck;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.subscription.journal.JournalQueue.Taken;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -49,6 +51,9 @@ public final class Journal implements AutoCloseable {
 
     private final JournalQueue queue = new JournalQueue();
 
+    /** Whether a read has failed since the last check. That fails its task, but does not end the writer. */
+    private final AtomicBoolean suspect = new AtomicBoolean();
+
     /**
      * Open until it is closed.
      *
@@ -72,15 +77,31 @@ public final class Journal implements AutoCloseable {
             if (!SqlErrors.isDamaged(e)) {
                 throw e;
             }
-            log.warn(
-                    "The journal of durable subscriptions {} is damaged and is created again; returning subscribers get an"
-                            + " error and must subscribe again: {}",
-                    setting.file(),
-                    String.valueOf(e.getCause()));
-            discard(setting.file());
+            if (isDamaged(setting.file(), () -> {
+                setting.opening().apply(setting.file(), tables).close();
+                return Optional.empty();
+            })) {
+                log.warn(
+                        "The journal of durable subscriptions {} is damaged and is created again; returning subscribers get an"
+                                + " error and must subscribe again: {}",
+                        setting.file(),
+                        String.valueOf(e.getCause()));
+                discard(setting.file());
+            }
             database = setting.opening().apply(setting.file(), tables);
         }
-        return new Journal(setting, database, tables, limits);
+        Journal journal = new Journal(setting, database, tables, limits);
+        database.damageSigns().listen(() -> journal.suspect.set(true));
+        return journal;
+    }
+
+    private static boolean isDamaged(Path file, FileCheck.Check check) {
+        try {
+            return FileCheck.confirmed(file, check).isPresent();
+        } catch (IOException | SQLException e) {
+            throw new CorrosionException(
+                    "the journal " + file + " cannot be read; check the disk, and subscribe again: " + e, e);
+        }
     }
 
     private static void discard(Path file) {
@@ -168,7 +189,10 @@ public final class Journal implements AutoCloseable {
 
     /** Returns whether the journal has failed. */
     boolean isBroken() {
-        return database.writerFailure().isPresent();
+        return database.writerFailure().isPresent()
+                || (suspect.getAndSet(false)
+                        && isDamaged(
+                                database.file(), () -> database.read(connection -> FileCheck.find(connection, false))));
     }
 
     /**

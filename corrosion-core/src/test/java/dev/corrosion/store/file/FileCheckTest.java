@@ -26,7 +26,7 @@ class FileCheckTest {
     void failedReadIsNoDamage(String line) {
         List<String> findings = List.of("*** in database main ***\n" + line + "\nPage 8: never used");
 
-        assertThatThrownBy(() -> FileCheck.firstDamage(findings))
+        assertThatThrownBy(() -> FileCheck.faults(findings))
                 .isInstanceOf(SQLException.class)
                 .matches(e -> !SqlErrors.isDamaged(e));
     }
@@ -46,7 +46,7 @@ class FileCheckTest {
                     .singleElement()
                     .asString()
                     .contains("CHECK");
-            assertThat(FileCheck.damage(connection, true)).isEmpty();
+            assertThat(FileCheck.find(connection, true)).isEmpty();
         }
     }
 }

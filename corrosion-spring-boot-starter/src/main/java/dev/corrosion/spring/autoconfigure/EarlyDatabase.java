@@ -8,6 +8,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.UnpackedSqlite;
+import dev.corrosion.internal.WalFile;
 import dev.corrosion.named.DatabaseLayout;
 import dev.corrosion.node.NodeProvider;
 import dev.corrosion.sql.PlainSql;
@@ -58,7 +59,7 @@ public final class EarlyDatabase {
         }
         SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);
-        // Not opened read-only, because SQLite would then leave its WAL files behind.
+        config.setReadOnly(WalFile.requiresReadOnly(database));
         try (Connection connection = UnpackedSqlite.deleteAfter(
                         config.createConnection("jdbc:sqlite:" + database.toAbsolutePath()));
                 java.sql.Statement statement = connection.createStatement()) {
@@ -68,7 +69,10 @@ public final class EarlyDatabase {
                     : Optional.of(PlainSql.list(connection, query, reader::read, parameters.toArray()));
         } catch (SQLException e) {
             if (NodeProvider.isDamage(e)) {
-                return Optional.empty(); // the node heals or says what to do when it is opened
+                // For other damage, the node repairs itself or says what to do when it is opened.
+                return NodeProvider.setOldWalAside(database)
+                        ? read(database, table, query, parameters, reader)
+                        : Optional.empty();
             }
             throw new CorrosionException("Failed to read the database " + database + ": " + e.getMessage(), e);
         }

@@ -34,8 +34,8 @@ final class DamagedDatabaseAnalyzer extends AbstractFailureAnalyzer<OpeningExcep
         return NewestBackup.in(name == null ? Path.of(backups) : Path.of(backups, name))
                 .map(backup -> new FailureAnalysis(
                         cause.getMessage(),
-                        "Move the damaged files away, and restore the newest backup: corrosion restore " + backup
-                                + " --directory " + damaged,
+                        "Unless the description names a milder step, move the damaged files away, keep them, and restore the newest backup: corrosion restore "
+                                + backup + " --directory " + damaged,
                         cause))
                 .orElse(null);
     }

@@ -20,6 +20,35 @@ import org.springframework.mock.env.MockEnvironment;
 class DamagedDatabaseTests {
 
     @Test
+    void earlyReadMovesNoOldWalIntoTheFile(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("corrosion.db");
+        Path wal = directory.resolve("corrosion.db-wal");
+        CorrosionOptions options = CorrosionOptions.builder()
+                .database(file)
+                .schema(
+                        "CREATE TABLE t (k TEXT PRIMARY KEY, v BLOB); CREATE TABLE other (k INTEGER PRIMARY KEY, v BLOB)")
+                .host("127.0.0.1")
+                .port(0)
+                .build();
+        Corrosion.open(options).close();
+        byte[] old;
+        try (Corrosion node = Corrosion.open(options)) {
+            node.write(Statement.of("INSERT INTO other VALUES (1, zeroblob(20000))"));
+            old = Files.readAllBytes(wal);
+            node.write(Statement.of("INSERT INTO t VALUES ('later', zeroblob(20000))"));
+        }
+        Files.write(wal, old);
+
+        assertThat(EarlyDatabase.read(file, "t", Statement.of("SELECT * FROM t"))
+                        .orElseThrow())
+                .hasSize(1);
+
+        try (Corrosion node = Corrosion.open(options)) {
+            assertThat(node.query(Statement.of("SELECT * FROM t"))).hasSize(1);
+        }
+    }
+
+    @Test
     void namesTheNewestBackup(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("data/corrosion.db");
         CorrosionOptions options = CorrosionOptions.builder()

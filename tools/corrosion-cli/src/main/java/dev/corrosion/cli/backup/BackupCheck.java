@@ -4,10 +4,14 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.internal.BackupChecksum;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.sql.PlainSql;
+import dev.corrosion.store.sqlite.Indexes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Checks a whole backup before anything of it is restored. */
 final class BackupCheck {
@@ -45,9 +49,32 @@ final class BackupCheck {
         if (Files.size(backup) % Long.parseLong(value(backup, "PRAGMA page_size")) != 0) {
             throw damaged(backup, "its last page is incomplete"); // SQLite would read zeros there
         }
-        String damage = value(backup, "PRAGMA integrity_check(1)");
-        if (!damage.equals("ok")) {
-            throw damaged(backup, damage.replace('\n', ' '));
+        List<String> damage = new ArrayList<>();
+        try {
+            DatabaseFile.open(backup, connection -> {
+                // Another SQLite may have computed these. Their rows are intact, and the node rebuilds them.
+                List<String> computed = Indexes.computed(connection);
+                PlainSql.forEach(
+                        connection,
+                        "PRAGMA integrity_check(" + (computed.isEmpty() ? 1 : Integer.MAX_VALUE) + ")",
+                        row -> {
+                            String line = row.getString(1);
+                            if (damage.isEmpty()
+                                    && !line.equals("ok")
+                                    && Indexes.mismatchIn(line)
+                                            .filter(computed::contains)
+                                            .isEmpty()) {
+                                damage.add(line.lines().limit(2).collect(Collectors.joining(" ")));
+                            }
+                        });
+            });
+        } catch (CorrosionException e) {
+            if (damage.isEmpty()) {
+                throw new CorrosionException("nothing was restored: " + e.getMessage(), e);
+            }
+        }
+        if (!damage.isEmpty()) {
+            throw damaged(backup, damage.get(0));
         }
         return false;
     }

@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.internal.UnpackedSqlite;
+import dev.corrosion.internal.WalFile;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
 import java.io.IOException;
@@ -72,7 +73,7 @@ public final class DatabaseFile {
         SqliteLibrary.prepare(file);
         SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout(5_000);
-        // Not opened read-only, because SQLite could then not read the WAL that a killed node has left.
+        config.setReadOnly(WalFile.requiresReadOnly(file));
         try (Connection connection = UnpackedSqlite.deleteAfter(config.createConnection("jdbc:sqlite:" + uri(file)))) {
             PlainSql.execute(connection, "PRAGMA query_only = ON");
             PlainSql.execute(connection, "PRAGMA ignore_check_constraints = ON"); // a row that breaks one is no damage

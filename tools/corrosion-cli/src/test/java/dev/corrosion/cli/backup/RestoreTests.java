@@ -12,10 +12,13 @@ import dev.corrosion.cli.CorrosionCommand;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.cli.TestAgent.Result;
 import dev.corrosion.cli.TestFiles;
+import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -129,6 +132,21 @@ class RestoreTests {
         Files.write(backup, withoutChecksum());
         assertThat(restore("--table=todo").err()).contains("has no checksum", "1200 rows of todo restored");
         assertThat(restore("--directory=" + data).status()).isZero();
+    }
+
+    @Test
+    void staleIndexIsNoDamageOfABackup() throws Exception {
+        Files.write(backup, withoutChecksum());
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + backup)) {
+            PlainSql.execute(
+                    connection,
+                    List.of(
+                            "CREATE INDEX stale ON todo (title || 1)",
+                            "PRAGMA writable_schema = ON",
+                            "UPDATE sqlite_schema SET sql = replace(sql, '1', '2') WHERE name = 'stale'"));
+        }
+
+        assertThat(restore("--table=todo").err()).contains("1200 rows of todo restored");
     }
 
     @Test

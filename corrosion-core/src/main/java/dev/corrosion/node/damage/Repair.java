@@ -1,0 +1,157 @@
+package dev.corrosion.node.damage;
+
+import dev.corrosion.crdt.replica.RowCounts;
+import dev.corrosion.node.runtime.Incidents;
+import dev.corrosion.store.file.FileCheck;
+import dev.corrosion.store.file.Finding;
+import dev.corrosion.store.file.Finding.Kind;
+import dev.corrosion.store.sqlite.Indexes;
+import dev.corrosion.store.sqlite.SqlErrors;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The order of steps for one suspicion, at a start and in a running node: read again, rebuild what is derived from the rows, and only
+ * then replace the file. One thread at a time.
+ */
+final class Repair {
+
+    private static final Logger log = LoggerFactory.getLogger(Repair.class);
+
+    /** The second one is for what the first finding has concealed. */
+    private static final int MAX_REBUILDS = 2;
+
+    /** What the caller has to do. */
+    enum Action {
+        NONE,
+        /** Ask again later. */
+        READ_AGAIN,
+        /** Call {@link #rebuild}, and ask again. */
+        REBUILD,
+        REPLACE
+    }
+
+    record Step(Action action, String reason) {}
+
+    /** Tells whether other nodes have had the data. */
+    interface Members {
+        boolean exist() throws IOException;
+    }
+
+    private final Path file;
+    private final Incidents incidents;
+    private final Members members;
+    private @Nullable Finding derived;
+    private int rebuilds;
+
+    Repair(Path file, Incidents incidents, Members members) {
+        this.file = file;
+        this.incidents = incidents;
+        this.members = members;
+    }
+
+    /** Like {@link FileCheck#find}, but a fault counts as one of derived data only if no table has lost or regained rows. */
+    static Optional<Finding> find(Connection connection, boolean thorough) throws SQLException {
+        Optional<Finding> found = FileCheck.find(connection, thorough);
+        return found.filter(finding -> finding.isDamage() && finding.kind() != Kind.CONTENT)
+                                .isPresent()
+                        && !RowCounts.matchClocks(connection)
+                ? found.map(finding -> Finding.ofContent(finding.text()))
+                : found;
+    }
+
+    /** @throws SQLException if the file cannot be checked, although its disk works */
+    Step next(FileCheck.Check check) throws SQLException {
+        try {
+            return decide(FileCheck.confirmed(file, check).orElse(null));
+        } catch (IOException e) {
+            return new Step(
+                    Action.READ_AGAIN,
+                    "the database " + file + " cannot be read (" + e
+                            + "). Its files may be intact, so keep them, and check"
+                            + " their permissions, the disk and the log of the operating system");
+        }
+    }
+
+    private Step decide(@Nullable Finding found) throws IOException {
+        if (found == null) {
+            if (derived != null) {
+                warn("the node has rebuilt indexes or free pages of the database " + file + " (" + derived.text()
+                        + "). " + consequence(derived.kind()));
+            }
+            return new Step(Action.NONE, "");
+        }
+        // If the table may be the wrong one, a peer has the better copy.
+        boolean mayRebuild = found.kind() != Kind.CONTENT && !(found.kind() == Kind.UNDECIDED && members.exist());
+        if (mayRebuild && rebuilds < MAX_REBUILDS) {
+            derived = found;
+            return new Step(Action.REBUILD, found.text());
+        }
+        if (found.isDamage()) {
+            return new Step(Action.REPLACE, found.text());
+        }
+        warn("the indexes " + found.indexes() + " of the database " + file
+                + " are stale and cannot be rebuilt, so queries may miss rows. Drop or change them");
+        return new Step(Action.NONE, "");
+    }
+
+    private static String consequence(Kind rebuilt) {
+        return switch (rebuilt) {
+            case STALE_INDEX -> "No row has changed";
+            case UNDECIDED ->
+                "Check the disk, and compare the indexed columns with a backup, since a value may be damaged";
+            default -> "No row has changed, but check the disk";
+        };
+    }
+
+    /**
+     * Rebuilds what {@link #next} has found, outside a transaction.
+     *
+     * @throws SQLException if it may succeed later, as on a full disk
+     */
+    void rebuild(Connection writer) throws SQLException {
+        Finding found = Objects.requireNonNull(derived);
+        try {
+            Indexes.rebuild(writer, found.indexes(), found.kind() == Kind.DERIVED_PAGES);
+        } catch (SQLException e) {
+            if (!SqlErrors.isDamaged(e) && !SqlErrors.isCausedByRow(e)) {
+                throw e;
+            }
+            log.debug("Failed to rebuild indexes of {}, so the next check decides: {}", file, e.toString());
+        }
+        rebuilds++;
+    }
+
+    String rebuildFailure(String reason, String failure) {
+        return "the rows of the database " + file + " are intact, but its indexes (" + reason + ") cannot be rebuilt: "
+                + failure;
+    }
+
+    private void warn(String text) {
+        log.warn("{}", text);
+        incidents.report("indexes", text);
+    }
+
+    /** Returns the advice for a damaged node without members. */
+    static String adviceAlone(Path file) {
+        return "Move " + file
+                + " away, with every other file whose name begins like it, and restore the newest backup with"
+                + " 'corrosion restore BACKUP --directory " + file.getParent()
+                + "'. Keep the moved files: 'sqlite3 FILE"
+                + " .recover' on a copy of them prints the readable rows, also those that no backup has";
+    }
+
+    /** Returns the advice for a damaged node that finds no healthy member. A restore in its place would lose its later writes. */
+    static String adviceInCluster() {
+        return "Start the members that are stopped. If all are lost or damaged, restart them with their files and add a node, either"
+                + " from the newest backup ('corrosion restore BACKUP --directory NEW_DIRECTORY') or empty. The damaged"
+                + " nodes then add all the rows that they can read";
+    }
+}
