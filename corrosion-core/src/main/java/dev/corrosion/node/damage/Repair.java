@@ -144,8 +144,8 @@ final class Repair {
         return "Move " + file
                 + " away, with every other file whose name begins like it, and restore the newest backup with"
                 + " 'corrosion restore BACKUP --directory " + file.getParent()
-                + "'. Keep the moved files: 'sqlite3 FILE"
-                + " .recover' on a copy of them prints the readable rows, also those that no backup has";
+                + "'. Keep the moved files: they may have"
+                + " rows that no backup has, which sqlite3 can export from a copy for 'corrosion import'";
     }
 
     /** Returns the advice for a damaged node that finds no healthy member. A restore in its place would lose its later writes. */
