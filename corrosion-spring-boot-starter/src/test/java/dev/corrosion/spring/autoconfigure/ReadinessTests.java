@@ -12,7 +12,7 @@ import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
 import dev.corrosion.spring.autoconfigure.startup.CorrosionFailureAnalyzer;
 import java.io.IOException;
 import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
@@ -182,7 +182,7 @@ class ReadinessTests {
     }
 
     private static DatagramSocket silentSocket() throws IOException {
-        return new DatagramSocket(new InetSocketAddress("127.0.0.1", 0));
+        return new DatagramSocket(0, InetAddress.getLoopbackAddress());
     }
 
     @Test
