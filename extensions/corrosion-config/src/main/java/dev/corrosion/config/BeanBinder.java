@@ -1,153 +1,158 @@
 package dev.corrosion.config;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.stream.StreamSupport;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
-import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
+import org.springframework.boot.context.properties.ConstructorBound;
 import org.springframework.boot.context.properties.bind.BindHandler;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
-import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
-import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
-import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
-import org.springframework.boot.convert.ApplicationConversionService;
-import org.springframework.boot.validation.MessageInterpolatorFactory;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
-import org.springframework.core.convert.ConversionService;
-import org.springframework.core.convert.support.DefaultConversionService;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
-import org.springframework.format.support.FormattingConversionService;
-import org.springframework.util.ClassUtils;
-import org.springframework.validation.Validator;
-import org.springframework.validation.annotation.Validated;
-import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
 
-/** Converts and validates values for one {@code @ConfigurationProperties} bean, with the rules of Spring Boot's own binding. */
-final class BeanBinder {
+/** Adds a {@link Binding} to the handlers of Spring Boot's own binder, when a singleton is created and at each change. */
+final class BeanBinder implements BeanPostProcessor, PriorityOrdered {
 
-    private static final boolean HAS_BEAN_VALIDATION =
-            ClassUtils.isPresent("jakarta.validation.Validator", BeanBinder.class.getClassLoader());
+    /** @param instance the singleton before other post-processors have wrapped it */
+    private record Bound(Object instance, Map<String, BoundProperty> root) {}
 
+    private static final String STAGED = "corrosionStagedBean";
+
+    @SuppressWarnings("ThreadLocalUsage") // the advisor of a parent context must not take the binding
+    private final ThreadLocal<Binding> upcoming = new ThreadLocal<>();
+
+    private final Map<String, Bound> singletons = new ConcurrentHashMap<>();
     private final ConfigurableApplicationContext context;
-    private final PropertiesBean bean;
-    private final Iterable<ConfigurationPropertySource> names;
-    private final Binder binder;
+    private final ConfigurableListableBeanFactory beans;
 
-    BeanBinder(ConfigurableApplicationContext context, ConfigurableEnvironment environment, PropertiesBean bean) {
+    BeanBinder(ConfigurableApplicationContext context) {
         this.context = context;
-        this.bean = bean;
-        // The configurer's sources also have the files that the application has given to it.
+        this.beans = context.getBeanFactory();
+        // A singleton without a definition comes after all other advisors, so its handler is the outermost.
+        beans.registerSingleton("corrosionBindAdvisor", (ConfigurationPropertiesBindHandlerAdvisor) this::advise);
+    }
+
+    private BindHandler advise(BindHandler handler) {
+        Binding binding = upcoming.get();
+        upcoming.remove();
+        if (binding == null) {
+            return handler;
+        }
+        binding.next = handler;
+        return binding;
+    }
+
+    /** Comes directly before Spring Boot's binder. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (beans.containsBeanDefinition(name)
+                && beans.isCurrentlyInCreation(name)
+                && beans.getMergedBeanDefinition(name).isSingleton()
+                && !PropertiesBean.isImmutable(name, beans)
+                && ConfigurationPropertiesBean.get(context, bean, name) != null) {
+            Bound bound = new Bound(bean, new HashMap<>());
+            singletons.put(name, bound);
+            if (PropertiesBean.isReadable(bean)) {
+                upcoming.set(new Binding(Binding.Mode.START, bound.root(), key -> true));
+            }
+        }
+        return bean;
+    }
+
+    /** Returns the singleton without its proxies and wrappers; null if it has not been created. */
+    @Nullable Object instance(String name) {
+        Bound bound = singletons.get(name);
+        Object target = beans.getSingleton(name);
+        // Spring Cloud's rebind(name) replaces the target of a proxy.
+        while (target != null && AopProxyUtils.getSingletonTarget(target) != null) {
+            target = AopProxyUtils.getSingletonTarget(target);
+        }
+        return target == null || bound == null || bound.instance().getClass() == target.getClass()
+                ? target
+                : bound.instance();
+    }
+
+    /** Binds without an effect on the bean, and fails as a start would, as far as that needs no setter. */
+    Binding check(PropertiesBean bean, ConfigurableEnvironment environment) {
+        // An excluded bean lacks earlier changes too.
+        Binding binding =
+                new Binding(Binding.Mode.CHECK, root(bean), name -> bean.isExcluded() || bean.hasChangedKey(name));
+        binding.canValidate = PropertiesBean.isReadable(bean.instance());
+        return bind(bean, environment, binding);
+    }
+
+    Binding apply(PropertiesBean bean, Binding check) {
+        Binding binding = new Binding(Binding.Mode.APPLY, root(bean), bean::hasChangedKey);
+        binding.deleted.putAll(check.deleted);
+        return bind(bean, context.getEnvironment(), binding);
+    }
+
+    private Map<String, BoundProperty> root(PropertiesBean bean) {
+        Object instance = bean.instance();
+        return instance == null
+                ? Map.of()
+                : singletons
+                        .computeIfAbsent(bean.name(), name -> new Bound(instance, new HashMap<>()))
+                        .root();
+    }
+
+    /** Spring Boot's binder belongs to one environment and caches what it finds there, so each run gets one from a new context. */
+    private Binding bind(PropertiesBean bean, ConfigurableEnvironment environment, Binding binding) {
+        try (GenericApplicationContext stage = new GenericApplicationContext()) {
+            stage.setEnvironment(new AbstractEnvironment(sources(environment)) {});
+            stage.setClassLoader(context.getClassLoader());
+            stage.getBeanFactory().setParentBeanFactory(beans);
+            ConfigurationPropertiesBindingPostProcessor.register(stage);
+            // The binder looks for annotations on the factory method.
+            RootBeanDefinition definition =
+                    ((RootBeanDefinition) beans.getMergedBeanDefinition(bean.name())).cloneBeanDefinition();
+            definition.setAbstract(true);
+            stage.registerBeanDefinition(STAGED, definition);
+            stage.refresh();
+            BeanPostProcessor binder = stage.getBean(ConfigurationPropertiesBindingPostProcessor.class);
+            stage.getBeanFactory().copyConfigurationFrom(beans);
+            if (bean.isImmutable()) {
+                ConstructorBound.from(stage, bean.name(), bean.type());
+            } else {
+                upcoming.set(binding);
+                bean.instanceOrBlank().ifPresent(target -> binder.postProcessBeforeInitialization(target, STAGED));
+            }
+            return binding;
+        } finally {
+            upcoming.remove();
+        }
+    }
+
+    /** Adds the files that the application has given to its placeholder configurer. */
+    private MutablePropertySources sources(ConfigurableEnvironment environment) {
         MutablePropertySources sources = new MutablePropertySources(environment.getPropertySources());
         context.getBeanProvider(PropertySourcesPlaceholderConfigurer.class).ifUnique(configurer -> {
-            PropertySource<?> local = configurer
-                    .getAppliedPropertySources()
-                    .get(PropertySourcesPlaceholderConfigurer.LOCAL_PROPERTIES_PROPERTY_SOURCE_NAME);
-            if (local != null) {
+            MutablePropertySources applied = new MutablePropertySources(configurer.getAppliedPropertySources());
+            PropertySource<?> local =
+                    applied.get(PropertySourcesPlaceholderConfigurer.LOCAL_PROPERTIES_PROPERTY_SOURCE_NAME);
+            if (local != null && applied.precedenceOf(local) == 0) {
+                sources.addFirst(local);
+            } else if (local != null) {
                 sources.addLast(local);
             }
         });
-        this.names = ConfigurationPropertySources.from(sources);
-        this.binder = new Binder(
-                names,
-                new PropertySourcesPlaceholdersResolver(sources),
-                conversionServices(context.getBeanFactory()),
-                context.getBeanFactory()::copyRegisteredEditorsTo,
-                null,
-                null);
-    }
-
-    private static List<ConversionService> conversionServices(ConfigurableListableBeanFactory beans) {
-        FormattingConversionService converters = new FormattingConversionService();
-        DefaultConversionService.addCollectionConverters(converters);
-        List<ConversionService> services = new ArrayList<>();
-        if (!ApplicationConversionService.addBeans(converters, beans, ConfigurationPropertiesBinding.VALUE)
-                .isEmpty()) {
-            services.add(converters);
-        }
-        Optional.ofNullable(beans.getConversionService()).ifPresent(services::add);
-        services.add(ApplicationConversionService.getSharedInstance());
-        return services;
-    }
-
-    /** Returns whether a source has a value for exactly this name, and not only for names below it. */
-    boolean hasValue(ConfigurationPropertyName name) {
-        return StreamSupport.stream(names.spliterator(), false)
-                .anyMatch(source -> source.getConfigurationProperty(name) != null);
-    }
-
-    /** Returns null if no source has a value. */
-    @Nullable Object bind(ConfigurationPropertyName name, Bindable<?> target) {
-        BindHandler handler = BindHandler.DEFAULT;
-        if (bean.annotation().ignoreInvalidFields()) {
-            handler = new IgnoreErrorsBindHandler(handler);
-        }
-        if (!bean.annotation().ignoreUnknownFields()) {
-            handler = new NoUnboundElementsBindHandler(handler, new UnboundElementsSourceFilter());
-        }
-        for (ConfigurationPropertiesBindHandlerAdvisor advisor : context.getBeanProvider(
-                        ConfigurationPropertiesBindHandlerAdvisor.class)
-                .orderedStream()
-                .toList()) {
-            handler = advisor.apply(handler);
-        }
-        return binder.bind(name, target, handler).orElse(null);
-    }
-
-    /** Validates an instance of the bean's class, which is asked for only if the bean has a validator. */
-    void validate(Supplier<@Nullable Object> instance) {
-        String custom = EnableConfigurationProperties.VALIDATOR_BEAN_NAME;
-        boolean hasConstraints =
-                HAS_BEAN_VALIDATION && context.findAnnotationOnBean(bean.name(), Validated.class, false) != null;
-        Object target = hasConstraints || context.containsBean(custom) || Validator.class.isAssignableFrom(bean.type())
-                ? instance.get()
-                : null;
-        if (target == null) {
-            return;
-        }
-        if (context.containsBean(custom)) {
-            validate(target, context.getBean(custom, Validator.class));
-        }
-        if (hasConstraints) {
-            BeanValidation.use(context, validator -> validate(target, validator));
-        }
-        if (target instanceof Validator self) {
-            validate(target, self);
-        }
-    }
-
-    /** Binds nothing, so that only Spring Boot's handler runs. Its exception names the property. */
-    private void validate(Object target, Validator validator) {
-        new Binder(new MapConfigurationPropertySource())
-                .bind(bean.prefix(), Bindable.ofInstance(target), new ValidationBindHandler(validator));
-    }
-
-    /** A class of its own, which is loaded only if the application has Jakarta Validation. */
-    private static final class BeanValidation {
-
-        static void use(ApplicationContext context, Consumer<Validator> action) {
-            try (LocalValidatorFactoryBean validator = new LocalValidatorFactoryBean()) {
-                validator.setApplicationContext(context);
-                validator.setMessageInterpolator(new MessageInterpolatorFactory(context).getObject());
-                validator.afterPropertiesSet();
-                action.accept(validator);
-            }
-        }
+        return sources;
     }
 }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -229,9 +230,12 @@ final class ConfigRefresher implements SmartLifecycle {
     /** Returns the changed keys, unless the rows were rejected. */
     private Optional<Set<String>> update(Map<String, List<Entry>> rows, Events events) {
         tried = rows;
+        Map<ConfigurationPropertyName, Boolean> needRestart =
+                rebinder instanceof SelectiveRebinder own ? own.needRestart : new HashMap<>();
+        needRestart.clear();
         try {
             Set<String> keys = Objects.requireNonNull(updates).apply(rows, events);
-            log.info("Applied configuration changes: {}", keys);
+            log.info("Applied configuration changes: {}{}", keys, except(needRestart.keySet()));
             accepted = rows;
             mustRetry = false;
             setRejection(null);
@@ -241,12 +245,18 @@ final class ConfigRefresher implements SmartLifecycle {
                     ? known
                     : Rejection.of(e, changedKeys(rows), "").temporary(" while the sources were loaded");
             mustRetry = rejected.isTemporary;
+            needRestart.values().removeIf(wasSet -> !wasSet);
             log.error(
-                    "{}. This instance keeps its configuration, and applies no other change until this is corrected",
-                    rejected.getMessage());
+                    "{}. This instance keeps its configuration{}, and applies no other change until this is corrected",
+                    rejected.getMessage(),
+                    except(needRestart.keySet()));
             setRejection(rejected);
             return Optional.empty();
         }
+    }
+
+    private static String except(Set<ConfigurationPropertyName> keys) {
+        return keys.isEmpty() ? "" : ", except for " + keys + ", for which it needs a restart";
     }
 
     private Set<String> changedKeys(Map<String, List<Entry>> rows) {

@@ -96,13 +96,10 @@ final class ConfigUpdates {
         require(() -> LogLevels.check(candidate), changed, "");
         context.getBeanProvider(ConfigurationCheck.class)
                 .forEach(check -> require(() -> check.check(candidate), changed, ""));
-        BeanDefaults defaults = context.getBean(BeanDefaults.class);
-        for (PropertiesBean bean : PropertiesBean.concernedBy(changed, context.getBeanFactory(), defaults)) {
-            Object instance = bean.isExcluded(rebinder.getNeverRefreshable()) ? null : bean.instance();
-            require(
-                    () -> new BeanUpdate(bean, instance, new BeanBinder(context, candidate, bean), defaults),
-                    bean.keys(),
-                    Rejection.inBean(bean.name()));
+        BeanBinder binder = context.getBean(BeanBinder.class);
+        for (PropertiesBean bean :
+                PropertiesBean.concernedBy(changed, context.getBeanFactory(), rebinder.getNeverRefreshable())) {
+            require(() -> binder.check(bean, candidate), bean.keys(), Rejection.inBean(bean.name()));
         }
     }
 

@@ -15,8 +15,20 @@ final class Containers {
 
     private Containers() {}
 
-    static boolean isContainer(Object value) {
+    static boolean isContainer(@Nullable Object value) {
         return value instanceof Collection || value instanceof Map;
+    }
+
+    static boolean isAggregate(Class<?> type) {
+        return Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type) || type.isArray();
+    }
+
+    /** Counts the entries of the JDK's containers. Another one may be a proxy, or remote. */
+    static int entries(List<@Nullable Object> values) {
+        return values.stream()
+                .filter(value -> value != null && value.getClass().getClassLoader() == null)
+                .mapToInt(v -> v instanceof Map<?, ?> map ? map.size() : v instanceof Collection<?> c ? c.size() : 0)
+                .sum();
     }
 
     /** Returns a copy of a container that has the given type, if possible of the same class. Returns any other value itself. */
@@ -24,22 +36,23 @@ final class Containers {
         if (value == null || !isContainer(value)) {
             return value;
         }
-        Object copy;
-        if (!(value instanceof SortedMap || value instanceof SortedSet)
-                && ClassUtils.hasConstructor(value.getClass())) {
-            copy = BeanUtils.instantiateClass(value.getClass());
-        } else {
-            copy = value instanceof Map
+        try {
+            Object copy = value instanceof Map
                     ? CollectionFactory.createApproximateMap(value, 0)
                     : CollectionFactory.createApproximateCollection(value, 0);
+            boolean isSorted = value instanceof SortedMap || value instanceof SortedSet;
+            if (!isSorted && (ClassUtils.hasConstructor(value.getClass()) || !type.isInstance(copy))) {
+                copy = BeanUtils.instantiateClass(value.getClass());
+            }
+            return type.isInstance(copy) ? replaceContent(copy, value) : value;
+        } catch (RuntimeException e) {
+            return value; // it is read-only, or has no usable constructor
         }
-        replaceContent(copy, value);
-        return type.isInstance(copy) ? copy : value;
     }
 
     /** Adds before it removes, so that a reader never finds the container empty. */
     @SuppressWarnings("unchecked")
-    static void replaceContent(Object container, Object content) {
+    static Object replaceContent(Object container, Object content) {
         if (container instanceof Map<?, ?> to && content instanceof Map<?, ?> from) {
             ((Map<Object, Object>) to).putAll(from);
             to.keySet().retainAll(from.keySet());
@@ -51,5 +64,6 @@ final class Containers {
             ((Collection<Object>) to).addAll(from);
             to.retainAll(from);
         }
+        return container;
     }
 }

@@ -48,8 +48,8 @@ public final class CorrosionConfigAutoConfiguration {
         }
 
         @Bean
-        static BeanDefaults corrosionBeanDefaults(ConfigurableApplicationContext context) {
-            return new BeanDefaults(context);
+        static BeanBinder corrosionBeanBinder(ConfigurableApplicationContext context) {
+            return new BeanBinder(context);
         }
 
         @Bean

@@ -108,6 +108,9 @@ final class Rejection extends CorrosionException {
             return "a placeholder is undefined or circular";
         }
         Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
+        if (String.valueOf(root.getMessage()).startsWith("No setter found")) {
+            return "the property has no setter";
+        }
         return find(failure, TypeMismatchException.class)
                 .map(TypeMismatchException::getRequiredType)
                 .map(type -> cannotConvert(type.getTypeName()))

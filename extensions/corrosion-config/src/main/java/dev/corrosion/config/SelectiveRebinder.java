@@ -2,8 +2,10 @@ package dev.corrosion.config;
 
 import dev.corrosion.spring.internal.PropertySnapshot;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanCreationException;
@@ -28,7 +30,7 @@ final class SelectiveRebinder extends ConfigurationPropertiesRebinder {
 
     private final ConfigurableApplicationContext context;
     private final ConfigurableListableBeanFactory beans;
-    private final BeanDefaults defaults;
+    private final BeanBinder binder;
 
     /** The values that the beans have. */
     private PropertySnapshot bound;
@@ -39,12 +41,15 @@ final class SelectiveRebinder extends ConfigurationPropertiesRebinder {
     /** Beans whose update has failed before their initialization ended. They are not destroyed a second time. */
     private final Set<String> destroyed = new HashSet<>();
 
+    /** The keys that need a restart, with whether the bean has got a value that it may have kept. Their reader clears them. */
+    final Map<ConfigurationPropertyName, Boolean> needRestart = new ConcurrentSkipListMap<>();
+
     SelectiveRebinder(ConfigurableApplicationContext context) {
         super(context.getBean(ConfigurationPropertiesBeans.class));
         setApplicationContext(context);
         this.context = context;
         this.beans = context.getBeanFactory();
-        this.defaults = context.getBean(BeanDefaults.class);
+        this.binder = context.getBean(BeanBinder.class);
         this.bound = new PropertySnapshot(context.getEnvironment());
     }
 
@@ -64,7 +69,7 @@ final class SelectiveRebinder extends ConfigurationPropertiesRebinder {
         bound = now;
         unfinished = changed;
         getErrors().clear();
-        for (PropertiesBean bean : PropertiesBean.concernedBy(changed, beans, defaults)) {
+        for (PropertiesBean bean : PropertiesBean.concernedBy(changed, beans, getNeverRefreshable())) {
             try {
                 update(bean);
             } catch (Exception e) {
@@ -77,24 +82,29 @@ final class SelectiveRebinder extends ConfigurationPropertiesRebinder {
 
     private void update(PropertiesBean bean) throws Exception {
         Object target = bean.instance();
-        boolean isExcluded = bean.isExcluded(getNeverRefreshable());
-        if (target == null || (bean.isImmutable() && isExcluded)) {
+        if (target == null || (bean.isImmutable() && bean.isExcluded())) {
             return; // The latter are Corrosion's own, whose prefixes overlap. Those of discovery report for themselves.
-        } else if (bean.isImmutable() || isExcluded) {
-            log.warn(
-                    "Restart this application to apply {} to bean '{}', which cannot be changed",
-                    bean.keys(),
-                    bean.name());
+        } else if (bean.isImmutable() || bean.isExcluded()) {
+            askForRestart(bean, bean.keys(), false);
             return;
         }
-        BeanUpdate update =
-                new BeanUpdate(bean, target, new BeanBinder(context, context.getEnvironment(), bean), defaults);
-        if (destroyed.add(bean.name())) {
-            beans.destroyBean(target);
+        Binding check = binder.check(bean, context.getEnvironment());
+        if (!check.changed.isEmpty() || destroyed.contains(bean.name())) {
+            if (destroyed.add(bean.name())) {
+                beans.destroyBean(target);
+            }
+            askForRestart(bean, binder.apply(bean, check).inexact, true);
+            initialize(target, bean.name());
+            destroyed.remove(bean.name());
         }
-        update.apply(target);
-        initialize(target, bean.name());
-        destroyed.remove(bean.name());
+    }
+
+    private void askForRestart(PropertiesBean bean, Set<ConfigurationPropertyName> keys, boolean wasSet) {
+        if (!keys.isEmpty()) {
+            String reason = wasSet ? "may have kept a former value" : "cannot be changed";
+            log.warn("Restart this application to apply {} to bean '{}', which {}", keys, bean.name(), reason);
+            keys.forEach(key -> needRestart.merge(key, wasSet, Boolean::logicalOr));
+        }
     }
 
     /** Initializes a bean as its factory does, but without binding, which would clear its lists before it fills them. */

@@ -6,9 +6,9 @@
  *
  * <ol>
  *   <li>{@code StagedChange} lets Spring Cloud load the configuration into a second environment.
- *   <li>{@code RowValues} looks for secrets and expressions, and {@code BeanUpdate} converts and validates the new
- *       values of each concerned properties bean. No bean is copied for that, since constructors, setters and callbacks
- *       have effects. {@code BeanDefaults} has recorded the values that deleted rows restore.
+ *   <li>{@code RowValues} looks for secrets and expressions, and {@code BeanBinder} lets Spring Boot bind each
+ *       concerned properties bean. {@code Binding} holds the values back, since setters have effects. {@code
+ *       BoundProperty} has saved the fields that deleted rows restore.
  *   <li>The sources replace those of the application, and the events of a refresh follow. {@code SelectiveRebinder}
  *       sets the changed properties. It takes the place of Spring Cloud's rebinder, which resets every bean to its
  *       defaults before it binds.

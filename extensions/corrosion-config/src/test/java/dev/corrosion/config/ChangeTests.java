@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -45,6 +46,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.sqlite.SQLiteDataSource;
 
 /** Tests what good and bad changes of the table do to a running application. */
@@ -262,6 +264,28 @@ class ChangeTests {
         manager.setApplicationEventPublisher(app);
         manager.setProperty("shop.currency", "CHF");
         assertThat(shop).hasToString("CHF 20 manual");
+    }
+
+    @Test
+    void overridingPropertiesOfThePlaceholderConfigurerWinAsAtAStart() {
+        Shop shop = fleet.run(LocalOverride.class).getBean(Shop.class);
+        fleet.set("shop.limit=20", "shop.note=new");
+        await().until(() -> "new".equals(shop.getNote()));
+        assertThat(shop.getLimit()).isEqualTo(7);
+    }
+
+    @EnableConfigurationProperties(Shop.class)
+    static class LocalOverride {
+
+        @Bean
+        static PropertySourcesPlaceholderConfigurer configurer() {
+            Properties local = new Properties();
+            local.setProperty("shop.limit", "7");
+            PropertySourcesPlaceholderConfigurer configurer = new PropertySourcesPlaceholderConfigurer();
+            configurer.setProperties(local);
+            configurer.setLocalOverride(true);
+            return configurer;
+        }
     }
 
     @Configuration

@@ -15,13 +15,17 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.scope.GenericScope;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -100,6 +104,25 @@ class RollbackTests {
     }
 
     @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void logCallsOnlyThoseValuesKeptOrAppliedThatAre(CapturedOutput log) {
+        BindingTests.Unusual bean = app.getBean(BindingTests.Unusual.class);
+        fleet.set("unusual.name=a", "unusual.allow=.*", "unusual.timeout=1s", "unusual.token=a", "limit=many");
+        fleet.awaitRejection("limit: ");
+        assertThat(app.getBean(ConfigurationPropertiesRebinder.class).getErrors())
+                .isEmpty();
+        assertThat(bean.getName()).isNull();
+        assertThat(bean.getAllow()).hasToString("none");
+        assertThat(bean.getTimeout()).isEmpty();
+        assertThat(log).contains("keeps its configuration, except for [unusual.token], for which it needs a restart");
+
+        fleet.set("limit");
+        await().until(() -> fleet.rejections().isEmpty());
+        fleet.set("unusual.name", "unusual.token");
+        await().untilAsserted(() -> assertThat(log).containsPattern("Applied .*, except for \\[unusual.token]"));
+    }
+
+    @Test
     void levelsFollowGroupsAndDeletions() {
         app.getBean(LoggingSystem.class).setLogLevel("com.shop.own", LogLevel.ERROR);
         fleet.set(
@@ -133,6 +156,11 @@ class RollbackTests {
 
         @Autowired
         Environment environment;
+
+        @Bean
+        BindingTests.Unusual unusual() {
+            return new BindingTests.Unusual();
+        }
 
         @Bean
         Pool pool() {
