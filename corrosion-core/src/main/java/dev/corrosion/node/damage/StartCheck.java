@@ -139,7 +139,13 @@ public final class StartCheck {
     private Optional<Finding> examine() throws IOException, SQLException {
         last = readLastRun(file);
         if (size(file) > 0) {
-            return examineContent();
+            if (last != null && last.closed()) {
+                OldWal.setAside(file, last);
+                return examineContent();
+            }
+            // A WAL is normal after a crash, and each look at it reads all of it.
+            Optional<Finding> found = examineContent();
+            return found.isPresent() && OldWal.setAside(file, last) ? examineContent() : found;
         }
         String state = Files.exists(file) ? "it is empty" : "it is missing";
         if (walBytes() > 0) {
@@ -165,7 +171,6 @@ public final class StartCheck {
 
     private Optional<Finding> examineContent() throws IOException, SQLException {
         LastRun run = last;
-        OldWal.setAside(file, run);
         boolean hasWal = walBytes() > 0;
         boolean crashed = hasWal || (run != null && !run.closed());
         try (Connection connection = FileCheck.openUnchanged(file)) {
