@@ -6,6 +6,9 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +19,12 @@ public final class Routes {
 
     /** Average number of bridges of a member above which two regions make do with fewer bridges. */
     private static final int BRIDGES_PER_MEMBER = 6;
+
+    /** Announcers that a region should have. With a third of all members dead, fewer than one survivor in a hundred then lacks one. */
+    private static final int ANNOUNCERS_OF_REGION = 10;
+
+    /** Places on the ring of all members that get announcements. The smaller the receiver's region is, the more of them are used. */
+    private static final List<Integer> DISTANCES = List.of(1, -1, 2, -2);
 
     private final ActorId self;
     private final boolean direct;
@@ -54,10 +63,8 @@ public final class Routes {
             }
         }
 
-        // The successors in the whole cluster form one cycle, so a version reaches a region whose bridges have all
-        // failed.
-        announced = others(
-                Stream.concat(Arrays.stream(adjacent).mapToObj(region.members()::get), Stream.of(successor(regions))));
+        announced =
+                others(Stream.concat(Arrays.stream(adjacent).mapToObj(region.members()::get), acrossRegions(regions)));
     }
 
     private void addBridge(Region other, int count) {
@@ -67,14 +74,25 @@ public final class Routes {
         }
     }
 
-    private BroadcastPeer successor(Collection<Region> regions) {
-        return regions.stream()
-                .map(one -> one.members()
-                        .get(Math.abs(one.rings().indexOf(self) + 1)
-                                % one.members().size()))
-                .min(Comparator.comparing((BroadcastPeer peer) -> peer.id().compareTo(self) <= 0)
-                        .thenComparing(BroadcastPeer::id))
-                .orElseThrow();
+    /**
+     * Returns the members next to this one by actor ID whose regions need its announcements if their bridges fail. Membership keeps links
+     * to these anyway. The successor is always among them, since the successors form one cycle through all regions.
+     */
+    private Stream<BroadcastPeer> acrossRegions(Collection<Region> regions) {
+        SortedMap<BroadcastPeer, Integer> regionSizes = new TreeMap<>(Comparator.comparing(BroadcastPeer::id));
+        for (Region one : regions) {
+            int found = one.rings().indexOf(self);
+            int place = found < 0 ? -found - 1 : found;
+            int size = one.members().size();
+            for (int near = place - 2; near <= place + 2; near++) {
+                regionSizes.put(one.members().get(Math.floorMod(near, size)), size);
+            }
+        }
+        List<BroadcastPeer> ring = List.copyOf(regionSizes.keySet());
+        int own = ring.indexOf(region.members().get(index));
+        return IntStream.range(0, DISTANCES.size()).boxed().flatMap(rank -> Stream.of(
+                        ring.get(Math.floorMod(own + DISTANCES.get(rank), ring.size())))
+                .filter(peer -> rank * regionSizes.getOrDefault(peer, 0) < ANNOUNCERS_OF_REGION));
     }
 
     private List<BroadcastPeer> others(Stream<BroadcastPeer> peers) {

@@ -16,6 +16,7 @@ import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +46,7 @@ class PartialFailureTest {
         DEAF(1, 5, 0),
         LOSSY(1, 5, 0),
         FLAPPING(1, 5, 0),
-        MOST_DIE(11, 20, 0);
+        MOST_DIE(10, 20, 0);
 
         final double writeSeconds;
         final double downSeconds;
@@ -71,6 +72,13 @@ class PartialFailureTest {
         check(
                 failure,
                 new Crowd(directory, Integer.getInteger("crowd.size", 48), Integer.getInteger("crowd.regions", 1)));
+    }
+
+    /** Each region loses one of its three members, and with it a third of its bridges. */
+    @Tag("long")
+    @Test
+    void aZoneDiesInManySmallRegions(@TempDir Path directory) {
+        check(Failure.ZONE_DIES, new Crowd(directory, 48, 16));
     }
 
     private static void check(Failure failure, Crowd crowd) {
