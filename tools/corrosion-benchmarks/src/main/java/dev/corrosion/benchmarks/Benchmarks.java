@@ -16,6 +16,7 @@ import dev.corrosion.benchmarks.discovery.ConsulApiNode;
 import dev.corrosion.benchmarks.discovery.DiscoveryBenchmark;
 import dev.corrosion.benchmarks.discovery.DiscoveryBenchmarkOptions;
 import dev.corrosion.benchmarks.discovery.DiscoveryNode;
+import dev.corrosion.benchmarks.figures.FiguresBenchmark;
 import dev.corrosion.benchmarks.postgres.PostgresBenchmark;
 import dev.corrosion.benchmarks.propagation.PropagationBenchmark;
 import dev.corrosion.benchmarks.propagation.PropagationNode;
@@ -45,11 +46,12 @@ import java.util.List;
 public final class Benchmarks {
 
     private static final String HELP = """
-            usage: java -jar benchmarks.jar store|simulate|regional|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|calls|beside-consul|start [options]
+            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|calls|beside-consul|start [options]
 
             Prints the results as lines of the form "name: value", followed by a line for each target.
 
-            """ + StoreOptions.HELP + "\n" + SimulateOptions.HELP + "\n"
+            """ + FiguresBenchmark.HELP + "\n" + StoreOptions.HELP + "\n"
+            + SimulateOptions.HELP + "\n"
             + RegionalBenchmark.HELP + "\n"
             + PropagationOptions.HELP + "\n"
             + SubscriptionOptions.HELP + "\n" + DiscoveryBenchmarkOptions.HELP + "\n" + ConsulApiBenchmark.HELP + "\n"
@@ -74,6 +76,8 @@ public final class Benchmarks {
             List<String> options = arguments.subList(1, arguments.size());
             Report report = new Report(out);
             switch (arguments.get(0)) {
+                case "figures" ->
+                    Arguments.parse(options, FiguresBenchmark::new).run(Benchmarks::run, out, err);
                 case "store" -> new StoreBenchmark(StoreOptions.parse(options), report).run();
                 case "propagation" -> new PropagationBenchmark(PropagationOptions.parse(options), report).run();
                 case PropagationNode.COMMAND -> Answers.give(new PropagationNode(Path.of(options.get(0))));

@@ -43,6 +43,9 @@ public final class CrowdBenchmark {
 
     private static final int PROCESSES = 4;
 
+    /** Writes that are reported apart, since each node loads classes and prepares statements for them. */
+    private static final int FIRST_WRITES = 3;
+
     /** Writes in the seconds in which no member can be down yet. */
     private static final int WRITES_AT_DEATH = 3;
 
@@ -102,6 +105,8 @@ public final class CrowdBenchmark {
             measureCost("", group::usage);
             List<NodeProcess> running = new ArrayList<>(
                     IntStream.range(0, PROCESSES).mapToObj(group::node).toList());
+            write(FIRST_WRITES, running);
+            printLatencies("first writes", FIRST_WRITES, running);
             write(writes, running);
             printLatencies("writes", writes, running);
 
@@ -118,7 +123,7 @@ public final class CrowdBenchmark {
             replacement.ask(regionsOf(PROCESSES - 1), PATIENCE);
             replacement.ask(fill, PATIENCE);
             long lastStarted = System.nanoTime();
-            replacement.ask("rows " + (writes + WRITES_AT_DEATH), PATIENCE);
+            replacement.ask("rows " + (FIRST_WRITES + writes + WRITES_AT_DEATH), PATIENCE);
             awaitMembers(running);
             report.elapsed("quarter replaced", restarted);
             report.elapsed("quarter replaced, from its last start", lastStarted);

@@ -16,7 +16,7 @@ class CrowdBenchmarkTest {
     @Test
     void countsOneEventForEachWriteAndNode() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        List<String> arguments = List.of("crowd", "--nodes", "20", "--writes", "3", "--idle", "1");
+        List<String> arguments = List.of("crowd", "--nodes", "20", "--regions", "4", "--writes", "3", "--idle", "1");
 
         int status = Benchmarks.run(arguments, new PrintStream(out, true, StandardCharsets.UTF_8), System.err);
 
