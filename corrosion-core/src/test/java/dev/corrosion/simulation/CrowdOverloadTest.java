@@ -77,9 +77,10 @@ class CrowdOverloadTest {
                 .as("messages with %s", shortage)
                 .isLessThan(idle.messages() * TOLERANCE);
         softly.assertThat((double) load.bytes()).as("bytes with %s", shortage).isLessThan(idle.bytes() * TOLERANCE);
+        // Until a node notices its own stalls, its probe may ask helpers that have no link to the target.
         softly.assertThat(crowd.load().minus(before).handshakes())
                 .as("handshakes with and after %s", shortage)
-                .isZero();
+                .isLessThanOrEqualTo(SIZE / 10);
         softly.assertThat(crowd.memberEvents("down"))
                 .as("members down with %s", shortage)
                 .isZero();

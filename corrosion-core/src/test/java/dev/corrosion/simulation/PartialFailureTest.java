@@ -2,6 +2,8 @@ package dev.corrosion.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashSet;
+import java.net.InetSocketAddress;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import java.nio.file.Path;
@@ -111,6 +113,7 @@ class PartialFailureTest {
         private final World world;
         private final List<Machine> all;
         private final List<Machine> healthy;
+private final Set<InetSocketAddress> failed = new HashSet<>();
         private final List<Awaited> awaited = new ArrayList<>();
         private final List<Long> latencies = new ArrayList<>();
         private final Set<String> wronglyDown = new TreeSet<>();
@@ -130,7 +133,7 @@ class PartialFailureTest {
             if (healthy.contains(observer)) {
                 List<Member> wrong = members.stream()
                         .filter(member -> member.state() != Member.State.ALIVE
-                                && healthy.contains(world.machineAt(member.address())))
+                                && !failed.contains(member.address()))
                         .toList();
                 mostSuspects = Math.max(mostSuspects, wrong.size());
                 wrong.stream()
@@ -146,6 +149,7 @@ class PartialFailureTest {
 
         private List<Machine> failing(IntPredicate number) {
             healthy.removeAll(where(number));
+where(number).forEach(machine -> failed.add(machine.address));
             return where(number);
         }
 
