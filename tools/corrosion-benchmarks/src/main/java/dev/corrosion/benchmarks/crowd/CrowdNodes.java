@@ -18,7 +18,6 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** A process with many nodes, each of which has a subscriber. */
 public final class CrowdNodes implements Answers.Answerer {
@@ -42,7 +41,7 @@ public final class CrowdNodes implements Answers.Answerer {
     /** Rows from before the start of this process arrive with the first copy, and are not measured. */
     private final long measuredFrom = System.nanoTime();
 
-    private @Nullable RegionDelays delays;
+    private int regions = 1;
     private int firstNumber;
 
     public CrowdNodes(Path directory) {
@@ -63,8 +62,8 @@ public final class CrowdNodes implements Answers.Answerer {
         };
     }
 
-    private String spread(int regions, int first) throws IOException {
-        delays = regions > 1 ? new RegionDelays(regions) : null;
+    private String spread(int regions, int first) {
+        this.regions = regions;
         firstNumber = first;
         return "ok";
     }
@@ -74,8 +73,8 @@ public final class CrowdNodes implements Answers.Answerer {
         while (nodes.size() < count) {
             CorrosionOptions.Builder options =
                     Nodes.options(directory.resolve("node-" + nodes.size()), SCHEMA, secretAndSeeds);
-            if (delays != null) {
-                delays.place(options, firstNumber + nodes.size());
+            if (regions > 1) {
+                new RegionDelays(regions).place(options, firstNumber + nodes.size());
             }
             Corrosion node = Corrosion.open(options.build());
             node.subscribe(Statement.of("SELECT id, written_at FROM note"), SubscriptionOptions.DEFAULT)

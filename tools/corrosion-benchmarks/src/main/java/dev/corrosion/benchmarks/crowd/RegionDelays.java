@@ -11,15 +11,18 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Delays the packets between regions. A node listens at {@code 127.1.REGION.1}, and advertises a relay at {@code 127.2.REGION.1}, which
  * tells the region of a sender by its address. The regions lie evenly on a circle as long as the equator. Lasts as long as the process.
+ *
+ * <p>Each node has its own relay and thread. One thread for all would get too little CPU beside many busy nodes, and fall behind.
  */
 final class RegionDelays {
 
@@ -28,14 +31,15 @@ final class RegionDelays {
 
     private record Key(DatagramChannel front, InetSocketAddress sender) {}
 
+    private record Delayed(long due, DatagramChannel channel, ByteBuffer packet, InetSocketAddress to) {}
+
     private interface Receiver {
         void receive(InetSocketAddress from, ByteBuffer packet) throws IOException;
     }
 
     private final int regions;
     private final Selector selector;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(task -> Threads.daemon("delays", task));
+    private final Queue<Delayed> waiting = new PriorityQueue<>(Comparator.comparingLong(Delayed::due));
 
     /** The socket that stands for a sender towards a node. Confined to the thread of the selector. */
     private final Map<Key, DatagramChannel> backs = new HashMap<>();
@@ -79,15 +83,27 @@ final class RegionDelays {
         selector.wakeup();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a packet may be lost
     private void send(DatagramChannel channel, ByteBuffer packet, InetSocketAddress to, long millis) {
-        timer.schedule(() -> channel.send(packet, to), millis, TimeUnit.MILLISECONDS);
+        waiting.add(new Delayed(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), channel, packet, to));
+    }
+
+    /** Returns the milliseconds until the next packet is due, or 0 if none waits. */
+    private long sendDue() throws IOException {
+        for (Delayed next = waiting.peek(); next != null; next = waiting.peek()) {
+            long millis = TimeUnit.NANOSECONDS.toMillis(next.due() - System.nanoTime());
+            if (millis > 0) {
+                return millis;
+            }
+            waiting.remove();
+            next.channel().send(next.packet(), next.to());
+        }
+        return 0;
     }
 
     private void receiveAll() {
         try {
             while (selector.isOpen()) {
-                selector.select();
+                selector.select(sendDue());
                 for (SelectionKey key : selector.selectedKeys()) {
                     ByteBuffer packet = ByteBuffer.allocate(2048);
                     if (((DatagramChannel) key.channel()).receive(packet) instanceof InetSocketAddress from) {
