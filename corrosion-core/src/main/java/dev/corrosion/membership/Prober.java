@@ -32,8 +32,8 @@ final class Prober {
     /** Probes at a time: twice the neighbours of the largest full mesh. */
     private static final int MAX_PROBES = 2 * MembershipOptions.SMALL;
 
-    /** Members probed after each failure by a node that has lost two thirds of its neighbours. With four fifths dead, one of them is usually alive. */
-    private static final int SEARCH_WIDTH = Neighbours.ON_RINGS;
+    /** Members probed after each failure by a node that has lost two thirds of its neighbours. With four fifths dead, its search then triples in each round. */
+    private static final int SEARCH_WIDTH = 4;
 
     private static final class Probe {
         private final long number;

@@ -2,13 +2,13 @@ package dev.corrosion.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.HashSet;
-import java.net.InetSocketAddress;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -113,7 +113,7 @@ class PartialFailureTest {
         private final World world;
         private final List<Machine> all;
         private final List<Machine> healthy;
-private final Set<InetSocketAddress> failed = new HashSet<>();
+        private final Set<InetSocketAddress> failed = new HashSet<>();
         private final List<Awaited> awaited = new ArrayList<>();
         private final List<Long> latencies = new ArrayList<>();
         private final Set<String> wronglyDown = new TreeSet<>();
@@ -132,8 +132,7 @@ private final Set<InetSocketAddress> failed = new HashSet<>();
         private void observe(Machine observer, List<Member> members) {
             if (healthy.contains(observer)) {
                 List<Member> wrong = members.stream()
-                        .filter(member -> member.state() != Member.State.ALIVE
-                                && !failed.contains(member.address()))
+                        .filter(member -> member.state() != Member.State.ALIVE && !failed.contains(member.address()))
                         .toList();
                 mostSuspects = Math.max(mostSuspects, wrong.size());
                 wrong.stream()
@@ -149,7 +148,7 @@ private final Set<InetSocketAddress> failed = new HashSet<>();
 
         private List<Machine> failing(IntPredicate number) {
             healthy.removeAll(where(number));
-where(number).forEach(machine -> failed.add(machine.address));
+            where(number).forEach(machine -> failed.add(machine.address));
             return where(number);
         }
 
