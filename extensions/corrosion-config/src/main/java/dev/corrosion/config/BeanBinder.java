@@ -1,8 +1,11 @@
 package dev.corrosion.config;
 
-import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -13,6 +16,7 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBindHa
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.boot.context.properties.ConstructorBound;
 import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
@@ -26,7 +30,7 @@ import org.springframework.core.env.PropertySource;
 final class BeanBinder implements BeanPostProcessor, PriorityOrdered {
 
     /** @param instance the singleton before other post-processors have wrapped it */
-    private record Bound(Object instance, Map<String, BoundProperty> root) {}
+    private record Bound(Object instance, NavigableMap<ConfigurationPropertyName, BoundProperty> properties) {}
 
     private static final String STAGED = "corrosionStagedBean";
 
@@ -62,15 +66,17 @@ final class BeanBinder implements BeanPostProcessor, PriorityOrdered {
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        if (beans.containsBeanDefinition(name)
-                && beans.isCurrentlyInCreation(name)
-                && beans.getMergedBeanDefinition(name).isSingleton()
-                && !PropertiesBean.isImmutable(name, beans)
-                && ConfigurationPropertiesBean.get(context, bean, name) != null) {
-            Bound bound = new Bound(bean, new HashMap<>());
+        // Spring Cloud's rebind(name) gives a proxy a new target, which it creates under the name of its class.
+        boolean isUpdatable = beans.containsBeanDefinition(name)
+                ? beans.isCurrentlyInCreation(name)
+                        && beans.getMergedBeanDefinition(name).isSingleton()
+                        && !PropertiesBean.isImmutable(name, beans)
+                : name.equals(bean.getClass().getName());
+        if (isUpdatable && ConfigurationPropertiesBean.get(context, bean, name) != null) {
+            Bound bound = new Bound(bean, new TreeMap<>());
             singletons.put(name, bound);
             if (PropertiesBean.isReadable(bean)) {
-                upcoming.set(new Binding(Binding.Mode.START, bound.root(), key -> true));
+                upcoming.set(new Binding(Binding.Mode.START, bound.properties(), key -> true));
             }
         }
         return bean;
@@ -80,7 +86,6 @@ final class BeanBinder implements BeanPostProcessor, PriorityOrdered {
     @Nullable Object instance(String name) {
         Bound bound = singletons.get(name);
         Object target = beans.getSingleton(name);
-        // Spring Cloud's rebind(name) replaces the target of a proxy.
         while (target != null && AopProxyUtils.getSingletonTarget(target) != null) {
             target = AopProxyUtils.getSingletonTarget(target);
         }
@@ -90,27 +95,27 @@ final class BeanBinder implements BeanPostProcessor, PriorityOrdered {
     }
 
     /** Binds without an effect on the bean, and fails as a start would, as far as that needs no setter. */
+    @SuppressWarnings("ReferenceEquality")
     Binding check(PropertiesBean bean, ConfigurableEnvironment environment) {
+        Object instance = Objects.requireNonNullElseGet(bean.instance(), Object::new);
+        Bound bound = Stream.of(
+                        singletons.get(bean.name()), singletons.get(bean.type().getName()))
+                .filter(known -> known != null && known.instance() == instance)
+                .findFirst()
+                .orElseGet(() -> new Bound(instance, new TreeMap<>()));
+        if (bean.instance() != null) {
+            singletons.put(bean.name(), bound);
+        }
         // An excluded bean lacks earlier changes too.
-        Binding binding =
-                new Binding(Binding.Mode.CHECK, root(bean), name -> bean.isExcluded() || bean.hasChangedKey(name));
+        Binding binding = new Binding(
+                Binding.Mode.CHECK, bound.properties(), key -> bean.isExcluded() || bean.hasChangedKey(key));
         binding.canValidate = PropertiesBean.isReadable(bean.instance());
         return bind(bean, environment, binding);
     }
 
     Binding apply(PropertiesBean bean, Binding check) {
-        Binding binding = new Binding(Binding.Mode.APPLY, root(bean), bean::hasChangedKey);
-        binding.deleted.putAll(check.deleted);
-        return bind(bean, context.getEnvironment(), binding);
-    }
-
-    private Map<String, BoundProperty> root(PropertiesBean bean) {
-        Object instance = bean.instance();
-        return instance == null
-                ? Map.of()
-                : singletons
-                        .computeIfAbsent(bean.name(), name -> new Bound(instance, new HashMap<>()))
-                        .root();
+        check.beginToApply();
+        return bind(bean, context.getEnvironment(), check);
     }
 
     /** Spring Boot's binder belongs to one environment and caches what it finds there, so each run gets one from a new context. */

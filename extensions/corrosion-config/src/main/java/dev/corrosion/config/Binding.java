@@ -1,8 +1,11 @@
 package dev.corrosion.config;
 
-import java.lang.reflect.Field;
+import dev.corrosion.spring.internal.PropertySnapshot;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,11 +18,9 @@ import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.convert.ConverterNotFoundException;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
- * One run of Spring Boot's binder over a bean, as the outermost of its handlers. The binder computes all values as at a start, from
+ * The outermost handler of Spring Boot's binder, for a start or a change of a bean. The binder computes all values as at a start, from
  * the defaults. This handler decides which of them reach their setters: the binder skips a setter if the handler returns null.
  */
 @SuppressWarnings("ReferenceEquality")
@@ -33,10 +34,7 @@ final class Binding implements BindHandler {
         APPLY
     }
 
-    final Set<ConfigurationPropertyName> changed = new TreeSet<>();
-
-    /** The properties that no longer have a value. A check finds them for the run that applies the change. */
-    final Map<BoundProperty, ConfigurationPropertyName> deleted = new HashMap<>();
+    final Set<ConfigurationPropertyName> changed = new HashSet<>();
 
     /** The properties that may differ from what a start would give. */
     final Set<ConfigurationPropertyName> inexact = new TreeSet<>();
@@ -44,15 +42,24 @@ final class Binding implements BindHandler {
     BindHandler next = DEFAULT;
     boolean canValidate = true;
 
-    private final Mode mode;
-    private final Map<String, BoundProperty> root;
+    /** The properties that the bean has got. Those of them that the check has not bound are deleted. */
+    private final NavigableMap<ConfigurationPropertyName, BoundProperty> properties;
+
+    /** The names to which another handler has contributed, as Spring Cloud's does with the defaults for all clients. */
+    private final Set<ConfigurationPropertyName> advised = new HashSet<>();
+
+    private final Set<ConfigurationPropertyName> bound = new HashSet<>();
     private final Predicate<ConfigurationPropertyName> hasChangedKey;
     private final Map<Integer, Step> steps = new HashMap<>();
+    private Mode mode;
     private Runnable afterSetter = () -> {};
 
-    Binding(Mode mode, Map<String, BoundProperty> root, Predicate<ConfigurationPropertyName> hasChangedKey) {
+    Binding(
+            Mode mode,
+            NavigableMap<ConfigurationPropertyName, BoundProperty> properties,
+            Predicate<ConfigurationPropertyName> hasChangedKey) {
         this.mode = mode;
-        this.root = root;
+        this.properties = properties;
         this.hasChangedKey = hasChangedKey;
     }
 
@@ -69,11 +76,11 @@ final class Binding implements BindHandler {
         steps.put(context.getDepth(), new Step(steps.get(context.getDepth() - 1), name, target));
         Step step = step(context);
         Bindable<T> given = target.getValue() == null ? target : target.withSuppliedValue(() -> (T) step.existing());
-        Bindable<T> advised = next.onStart(name, given, context);
-        if (advised != null && advised.getValue() != given.getValue()) {
-            steps.values().forEach(outer -> outer.isAdvised = true);
+        Bindable<T> taken = next.onStart(name, given, context);
+        if (taken != null && taken.getValue() != given.getValue()) {
+            advised.add(name);
         }
-        return advised;
+        return taken;
     }
 
     @Override
@@ -81,23 +88,23 @@ final class Binding implements BindHandler {
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
         Step step = step(context);
         Object value = next.onSuccess(name, target, context, result);
-        steps.values().forEach(outer -> outer.isAdvised |= value != result);
-        return value == null ? null : step.accept(value);
+        if (value != result) {
+            advised.add(name);
+        }
+        return step.accept(value);
     }
 
     @Override
     public @Nullable Object onFailure(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error) throws Exception {
         Step step = step(context);
-        if (error instanceof ConverterNotFoundException && step.hasBoundChild && mode != Mode.START) {
+        if (error instanceof ConverterNotFoundException && step.hasBoundChild() && mode != Mode.START) {
             onFinish(name, target, context, null); // the binder ignores this error if it has called a setter
             return null;
+        } else if (step.hasBoundChild()) {
+            inexact.add(name); // ignoreInvalidFields may hide that a setter has failed
         }
-        Object value = next.onFailure(name, target, context, error);
-        if (step.hasBoundChild) {
-            inexact.add(name); // ignoreInvalidFields hides that a setter has failed
-        }
-        return value == null ? step.unbound() : step.accept(value);
+        return step.accept(next.onFailure(name, target, context, error));
     }
 
     @Override
@@ -105,19 +112,32 @@ final class Binding implements BindHandler {
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, @Nullable Object result)
             throws Exception {
         Step step = Objects.requireNonNull(steps.get(context.getDepth()));
-        if (step.value == null && step.hasBoundChild && mode != Mode.START) {
+        if (step.value == null && step.hasBoundChild() && mode != Mode.START) {
             // The binder takes a nested object for unbound if none of its setters was called.
-            Object nested = onSuccess(name, target, context, Objects.requireNonNull(step.nested()));
+            Object nested = onSuccess(name, target, context, Objects.requireNonNull(step.nested));
             if (nested != null) {
-                Objects.requireNonNull(step.property()).callSetter(nested);
+                Objects.requireNonNull(step.property).callSetter(nested);
             }
         } else if (step.value == null) {
-            step.unbound();
+            step.accept(null);
+        }
+        if (step.parent == null) {
+            step(context);
         }
         next.onFinish(
                 name, canValidate ? target : target.withSuppliedValue(null), context, canValidate ? step.value : null);
-        if (step.parent == null) {
-            step(context);
+    }
+
+    /** Ends the check and undoes the deleted properties, the innermost first. The next run of the binder sets the changed ones. */
+    void beginToApply() {
+        mode = Mode.APPLY;
+        canValidate = true;
+        properties.values().forEach(property -> property.isStale = false);
+        for (ConfigurationPropertyName name : List.copyOf(properties.descendingKeySet())) {
+            if (!bound.contains(name)
+                    && !Objects.requireNonNull(properties.remove(name)).undo()) {
+                inexact.add(name);
+            }
         }
     }
 
@@ -127,155 +147,114 @@ final class Binding implements BindHandler {
         final @Nullable Step parent;
         final ConfigurationPropertyName name;
         final Bindable<?> target;
-        final String key;
+
+        @Nullable BoundProperty property;
+
+        /** The existing object whose setters the binder calls. */
+        @Nullable Object nested;
 
         @Nullable Object value;
-
-        boolean hasBoundChild;
-
-        /** Whether another handler has contributed, as Spring Cloud's does with the defaults for all clients. */
-        boolean isAdvised;
-
-        private @Nullable BoundProperty property;
-        private @Nullable Object nested;
 
         Step(@Nullable Step parent, ConfigurationPropertyName name, Bindable<?> target) {
             this.parent = parent;
             this.name = name;
             this.target = target;
-            key = name.getLastElement(ConfigurationPropertyName.Form.UNIFORM);
-            BoundProperty known = siblings().get(key);
-            property = known != null && known.isSet() ? known : null;
-        }
-
-        private Map<String, BoundProperty> siblings() {
-            return parent == null ? root : parent.property == null ? Map.of() : parent.property.children;
         }
 
         /** Returns null within a value that the binder creates, such as an element of a list. */
         @Nullable BoundProperty property() {
-            Object owner = parent == null ? new Object() : parent.nested();
-            if (owner != null && property == null) {
-                property = new BoundProperty(key, target, owner, siblings().values());
-                if (mode != Mode.CHECK) {
-                    siblings().put(key, property);
-                }
+            Object owner = parent == null ? new Object() : parent.property() == null ? null : parent.nested;
+            if (owner == null || property != null) {
+                return property;
             }
-            return owner == null ? null : property;
+            property = properties.get(name);
+            if (property == null || (mode == Mode.APPLY && hasSetChild() && property.isReplaced())) {
+                properties.keySet().removeIf(key -> property != null && name.isAncestorOf(key));
+                // subName() fails for the long names that the binder makes.
+                String key = parent == null
+                        ? ""
+                        : name.toString().substring(parent.name.toString().length());
+                property = new BoundProperty(key, target, owner, properties.values());
+            }
+            // It is always the object that the getter returned first, since a getter or setter may make copies.
+            Object found = property.initial;
+            if (value == null
+                    && found != null
+                    && !Containers.isContainer(found)
+                    && (parent == null || isJavaBean(found))) {
+                nested = mode == Mode.CHECK ? Fields.copy(found) : found;
+                canValidate &= mode != Mode.CHECK || nested != found;
+            }
+            return property;
         }
 
-        /** Returns the existing object whose setters the binder calls, if there is one. */
-        @Nullable Object nested() {
+        private boolean isJavaBean(Object found) {
             Class<?> type = target.getType().toClass();
-            BoundProperty own = nested != null || Containers.isAggregate(type) ? null : property();
-            if (own == null) {
-                return nested;
-            }
-            Object found = parent == null || own.isNested ? BoundProperty.read(target.getValue()) : own.initial;
-            if (found == null
-                    || (parent != null
-                            && (!type.isInstance(found)
-                                    || BeanUtils.isSimpleValueType(type)
-                                    || hasBindConstructor(found)))) {
-                return null;
-            }
-            nested = mode == Mode.CHECK ? Fields.copy(found) : found;
-            canValidate &= mode != Mode.CHECK || nested != found;
-            if (mode == Mode.APPLY) {
-                own.children.values().removeIf(child -> child.owner.getClass() != found.getClass());
-                for (BoundProperty child : own.children.values()) {
-                    child.isStale = child.owner != found; // a getter or setter may make copies
-                    child.owner = found;
-                }
-                own.children.values().forEach(this::undoIfDeleted);
-            }
-            return nested;
-        }
-
-        private boolean hasBindConstructor(Object found) {
-            Bindable<?> existing = Bindable.of(target.getType()).withExistingValue(found);
-            return BindConstructorProvider.DEFAULT.getBindConstructor(existing, false) != null;
+            return type.isInstance(found)
+                    && !type.isArray()
+                    && !BeanUtils.isSimpleValueType(type)
+                    && BindConstructorProvider.DEFAULT.getBindConstructor(Bindable.ofInstance(found), false) == null;
         }
 
         /** Returns what the getter would return at a start. */
         @Nullable Object existing() {
             BoundProperty own = property();
-            if (nested() != null) {
-                return nested;
+            if (own == null || (mode == Mode.START && nested == null)) {
+                return Objects.requireNonNull(target.getValue()).get();
             }
-            return own == null || mode == Mode.START
-                    ? Objects.requireNonNull(target.getValue()).get()
+            return nested != null
+                    ? nested
                     : Containers.copy(own.initial, target.getType().toClass());
         }
 
-        /** Returns the value for the setter. */
-        @Nullable Object accept(Object bound) {
-            value = bound;
-            BoundProperty own = property();
+        /** Takes the binder's result, which is null for a property without a value. Returns the value for the setter. */
+        @Nullable Object accept(@Nullable Object result) {
+            value = result;
+            BoundProperty own = result != null || properties.containsKey(name) ? property() : null;
             if (own == null) {
-                return bound;
-            } else if (parent != null) {
-                parent.hasBoundChild = true;
+                return result;
+            } else if (result == null) {
+                canValidate &= mode != Mode.CHECK || !hasSetChild();
+                return mode == Mode.CHECK ? holdBack(own, own.defaultValue()) : null;
+            }
+            bound.add(name);
+            own.isAdvised |=
+                    advised.stream().anyMatch(key -> PropertySnapshot.isWithin(key, name) || key.isAncestorOf(name));
+            if (own.setter == null && BeanUtils.isSimpleValueType(result.getClass())) {
+                return result; // the binder fails unless the getter has this value
             }
             boolean isChanged = own.value == null
-                    || ((hasBoundChild && own.isNested)
+                    || (hasBoundChild()
                             ? changed.stream().anyMatch(name::isAncestorOf)
-                            : hasChangedKey.test(name) || isAdvised || own.isAdvised);
-            if (isChanged) {
-                changed.add(name);
-            }
-            if (own.setter == null
-                    && BeanUtils.isSimpleValueType(bound.getClass())
-                    && (isChanged || mode != Mode.CHECK)) {
-                return bound; // the binder fails unless the getter has this value
-            } else if (mode == Mode.CHECK) {
-                return isChanged ? preview(own, bound) : null;
-            } else if (!isChanged && !own.isStale && mode != Mode.START) {
+                            : own.isAdvised || hasChangedKey.test(name));
+            if (mode == Mode.CHECK) {
+                return isChanged ? holdBack(own, result) : null;
+            } else if (!isChanged && !own.isStale) {
                 return null;
             }
             // An unchanged value is reused, since it may be random.
-            Object argument = mode == Mode.START
-                    ? bound
-                    : own.fill(isChanged || hasBoundChild || own.value == null ? bound : own.value);
-            own.isNested = hasBoundChild;
-            own.isAdvised = isAdvised;
+            Object argument = isChanged || hasBoundChild() || own.value == null ? result : own.value;
+            if (mode == Mode.APPLY) {
+                own.fill(argument);
+            }
+            changed.add(name);
+            properties.put(name, own);
             afterSetter = own.watch(argument, () -> inexact.add(name));
             return argument;
         }
 
-        @Nullable Object unbound() {
-            if (property != null && property.isSet() && mode == Mode.CHECK) {
-                changed.add(name);
-                deleted.put(property, name);
-                canValidate &= !property.isNested;
-                preview(property, property.defaultValue());
-            } else if (property != null) {
-                undoIfDeleted(property);
-            }
-            return null;
+        private boolean hasSetChild() {
+            return properties.keySet().stream().anyMatch(name::isAncestorOf);
         }
 
-        private void undoIfDeleted(BoundProperty candidate) {
-            ConfigurationPropertyName its = deleted.remove(candidate);
-            if (its != null && changed.add(its) && !candidate.undo()) {
-                inexact.add(its);
-            }
+        boolean hasBoundChild() {
+            return nested != null && bound.stream().anyMatch(name::isAncestorOf);
         }
 
-        /** Writes to the copy. If the field cannot stand for the setter, only the run that applies the change validates. */
-        private @Nullable Object preview(BoundProperty own, @Nullable Object shown) {
-            Field field = own.field;
-            Object copy = parent == null ? null : parent.nested();
-            if (copy != null
-                    && canValidate
-                    && own.isPlain
-                    && field != null
-                    && !Fields.isStatic(field)
-                    && ClassUtils.isAssignableValue(field.getType(), shown)) {
-                ReflectionUtils.setField(field, copy, shown);
-            } else if (parent != null) {
-                canValidate = false;
-            }
+        /** If the copy cannot show the value, only the run that applies the change validates. */
+        private @Nullable Object holdBack(BoundProperty own, @Nullable Object shown) {
+            changed.add(name);
+            canValidate = canValidate && (parent == null || own.preview(Objects.requireNonNull(parent.nested), shown));
             return null;
         }
     }

@@ -19,10 +19,6 @@ final class Containers {
         return value instanceof Collection || value instanceof Map;
     }
 
-    static boolean isAggregate(Class<?> type) {
-        return Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type) || type.isArray();
-    }
-
     /** Counts the entries of the JDK's containers. Another one may be a proxy, or remote. */
     static int entries(List<@Nullable Object> values) {
         return values.stream()
@@ -31,11 +27,13 @@ final class Containers {
                 .sum();
     }
 
-    /** Returns a copy of a container that has the given type, if possible of the same class. Returns any other value itself. */
+    /** Returns a copy of a container that has the given type. Returns any other value itself. */
     static @Nullable Object copy(@Nullable Object value, Class<?> type) {
-        if (value == null || !isContainer(value)) {
-            return value;
-        }
+        return value != null && isContainer(value) ? like(value, type, value) : value;
+    }
+
+    /** Returns a new container with the content, if possible of the same class and order. Returns the given one if that fails. */
+    static Object like(Object value, Class<?> type, Object content) {
         try {
             Object copy = value instanceof Map
                     ? CollectionFactory.createApproximateMap(value, 0)
@@ -44,7 +42,7 @@ final class Containers {
             if (!isSorted && (ClassUtils.hasConstructor(value.getClass()) || !type.isInstance(copy))) {
                 copy = BeanUtils.instantiateClass(value.getClass());
             }
-            return type.isInstance(copy) ? replaceContent(copy, value) : value;
+            return type.isInstance(copy) ? replaceContent(copy, content) : value;
         } catch (RuntimeException e) {
             return value; // it is read-only, or has no usable constructor
         }

@@ -3,9 +3,11 @@ package dev.corrosion.config;
 import dev.corrosion.spring.internal.PropertySnapshot;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -62,8 +64,7 @@ record PropertiesBean(
 
     /** Returns null if Spring Boot does not bind the bean. Of a scoped bean, it binds the target and not the proxy. */
     private static @Nullable ConfigurationPropertyName prefix(String name, ConfigurableListableBeanFactory beans) {
-        if (!beans.containsBeanDefinition(name)
-                || beans.getBeanDefinition(name).isAbstract()
+        if (beans.getBeanDefinition(name).isAbstract()
                 || beans.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(name))) {
             return null;
         }
@@ -89,7 +90,8 @@ record PropertiesBean(
     Optional<Object> instanceOrBlank() {
         if (instance != null && isReadable(instance)) {
             return Optional.of(instance);
-        } else if (Containers.isAggregate(type) && ClassUtils.hasConstructor(type)) {
+        } else if ((Map.class.isAssignableFrom(type) || Collection.class.isAssignableFrom(type))
+                && ClassUtils.hasConstructor(type)) {
             return Optional.of(BeanUtils.instantiateClass(type));
         }
         return Modifier.isAbstract(type.getModifiers())

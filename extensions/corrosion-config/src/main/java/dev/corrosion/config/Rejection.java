@@ -2,6 +2,7 @@ package dev.corrosion.config;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.Texts;
+import dev.corrosion.spring.internal.PropertySnapshot;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.bind.validation.BindValidationException;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.convert.ConversionFailedException;
@@ -95,7 +97,25 @@ final class Rejection extends CorrosionException {
                         .map(e -> new Rejection(
                                 List.of(e.getName()),
                                 cannotConvert(e.getTarget().getType()) + where)))
-                .orElseGet(() -> new Rejection(suspects, cause(failure) + where));
+                .orElseGet(() -> new Rejection(guilty(failure, suspects), cause(failure) + where));
+    }
+
+    /** Spring Boot blames the object whose setter has failed. It names the property only in a message, and ignores its @Name there. */
+    private static Collection<?> guilty(Throwable failure, Collection<?> suspects) {
+        return find(failure, BindException.class).stream()
+                .flatMap(e -> Stream.of(
+                        e.getName() + "." + String.valueOf(e.getCause()).replaceFirst(".* for property:? ", ""),
+                        e.getProperty() == null ? e.getName() : e.getProperty().getName()))
+                .<Collection<?>>map(property -> suspects.stream()
+                        .filter(key -> PropertySnapshot.isWithin(name(key), name(property)))
+                        .toList())
+                .filter(keys -> !keys.isEmpty())
+                .findFirst()
+                .orElse(suspects);
+    }
+
+    private static ConfigurationPropertyName name(Object key) {
+        return ConfigurationPropertyName.adapt(key.toString(), '.');
     }
 
     /** Of the names that Spring Boot makes of a prefix and a class, the simple name of the class is enough. */

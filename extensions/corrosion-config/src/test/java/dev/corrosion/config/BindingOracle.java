@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
@@ -26,8 +27,13 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.boot.context.properties.ConstructorBound;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindConstructorProvider;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerDefaultMappingsProviderAutoConfiguration;
 import org.springframework.cloud.commons.config.CommonsConfigAutoConfiguration;
@@ -60,6 +66,7 @@ final class BindingOracle implements AutoCloseable {
     final List<String> restarts = new ArrayList<>();
     int changes;
     int rejections;
+    RuntimeException failure;
 
     private final Logger logger = (Logger) LoggerFactory.getLogger(SelectiveRebinder.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -71,7 +78,27 @@ final class BindingOracle implements AutoCloseable {
     private Class<?> type;
     private Map<String, String> expected;
 
-    @Import({CommonsConfigAutoConfiguration.class, LoadBalancerDefaultMappingsProviderAutoConfiguration.class})
+    /** Replaces values, as a library for decryption does. */
+    static class Decrypting implements ConfigurationPropertiesBindHandlerAdvisor {
+
+        @Override
+        public BindHandler apply(BindHandler next) {
+            return new AbstractBindHandler(next) {
+                @Override
+                public Object onSuccess(
+                        ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object value) {
+                    return super.onSuccess(
+                            name, target, context, value instanceof String text ? text.replace("cipher:", "") : value);
+                }
+            };
+        }
+    }
+
+    @Import({
+        Decrypting.class,
+        CommonsConfigAutoConfiguration.class,
+        LoadBalancerDefaultMappingsProviderAutoConfiguration.class
+    })
     static class Refusing {
 
         private final Environment environment;
@@ -130,6 +157,7 @@ final class BindingOracle implements AutoCloseable {
         int findings = faults.size() + restarts.size();
         log.list.clear();
         changes++;
+        failure = null;
         try {
             apply(rows);
             accepted = fresh.isPresent() ? rows : accepted;
@@ -139,6 +167,7 @@ final class BindingOracle implements AutoCloseable {
             }
         } catch (RuntimeException e) {
             rejections++;
+            failure = e;
             // Other exceptions come from post-processors of the environment, which would fail a whole start too.
             if (fresh.isPresent() && e instanceof Rejection) {
                 faults.add(change + " is rejected, but a start works: " + e.getMessage());
@@ -175,6 +204,7 @@ final class BindingOracle implements AutoCloseable {
                             : source)
                     .forEach(sources::addLast);
             ConfigurationPropertiesBindingPostProcessor.register(context);
+            context.registerBean(Decrypting.class);
             context.registerBean(CommonAnnotationBeanPostProcessor.class);
             context.registerBean(
                     ConfigurationPropertiesBindHandlerAdvisor.class,
@@ -217,6 +247,9 @@ final class BindingOracle implements AutoCloseable {
         List<Object> inner = new ArrayList<>(outer);
         inner.add(value);
         Assert.state(inner.size() < 20, () -> path + " leads out of the bean; leave its type out");
+        if (value instanceof SortedMap<?, ?> sorted) {
+            fields.put(path, sorted.keySet().toString());
+        }
         if (value instanceof Map<?, ?> map) {
             map.forEach((key, entry) -> describe(path + "[" + key + "]", entry, inner, fields));
         } else if (value instanceof Collection<?> || ObjectUtils.isArray(value)) {

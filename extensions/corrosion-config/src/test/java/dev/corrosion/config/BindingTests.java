@@ -3,7 +3,9 @@ package dev.corrosion.config;
 import static dev.corrosion.config.BindingOracle.REFUSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.config.EveryKindOfBean.Cart;
 import jakarta.annotation.PostConstruct;
+import jakarta.validation.Valid;
 import jakarta.validation.constraints.Size;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
@@ -24,9 +27,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.web.WebProperties;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Name;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClientsProperties;
 import org.springframework.cloud.gateway.filter.factory.SecureHeadersProperties;
 import org.springframework.util.Assert;
@@ -108,6 +113,42 @@ class BindingTests {
         assertThat(oracle.restarts).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "refilled=b; refilled=c !; start; refilled=c; refilled",
+                "viewed=b; viewed; viewed=c; start; viewed=d !; viewed; viewed=e",
+                "renamed=b; start; renamed=c !; renamed",
+                "sorted.a=2; sorted.B=3; start; sorted.a; sorted.B",
+                "max.size=1; max.size=2 !; start; max.size",
+                "cloned.size=1; cloned.size=2 !; cloned.size=10; start; cloned.size=3; cloned.size",
+                "carts.a.size=1 carts.b.size=2; carts.a.size=10; start; carts.a.size !; carts.a.size; carts.b.size",
+                "range.from=1; range.to=2 !; start; range.to=3; range.from; range.to",
+                "ports=1,2; ports=x; start; ports=3 !; ports",
+                "limited=1 queue.limit=2; limited=3; limited=4 !; queue.limit; limited",
+                "inner.name=cipher:a refilled[0]=cipher:b; start; inner.name=cipher:c !; inner.name=d; refilled[0]",
+                "lazy.size=1 !; lazy.size=2; start; lazy.size",
+                "pattern=a; pattern=b !; start; pattern",
+                "inner.port=1 inner.pool.limit=1; start; inner.pool.limit; inner.port=-1; inner.port"
+            })
+    void containersAndNestedObjectsEqualFreshlyBoundOnes(String script) {
+        run(Composed.class, script);
+        assertThat(oracle.restarts).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "inner.port=-1 inner.name=a ports=1, inner.port",
+        "inner.version=2 inner.name=a, inner.version",
+        "more[0].port=-1 more[0].name=a, more[0].port",
+        "max.size=-1 ports=1, max.size",
+        "refilled[0]=bad ports=1, refilled[0]"
+    })
+    void rejectionNamesOnlyTheKeyWhoseSetterHasFailed(String change, String key) {
+        run(Composed.class, change);
+        assertThat(oracle.failure).hasMessageStartingWith("Rejected the change of composed." + key + ": ");
+    }
+
     @Test
     void clientsOfTheLoadBalancerFollowTheDefaults() {
         run(
@@ -128,6 +169,11 @@ class BindingTests {
                 WebProperties.class,
                 "KEY.cache=false KEY.enabled=true; KEY.cache; KEY.enabled".replace("KEY", "resources.chain"));
         assertThat(oracle.restarts).isEmpty();
+    }
+
+    @Test
+    void deeplyNestedPropertyFollowsChanges() {
+        run(WebProperties.class, "KEY=true; start; KEY".replace("KEY", "resources.chain.strategy.content.enabled"));
     }
 
     @Test
@@ -171,6 +217,129 @@ class BindingTests {
         void setPattern(String pattern) {
             this.pattern = pattern;
             compiled = null;
+        }
+    }
+
+    @Validated
+    @ConfigurationProperties("composed")
+    static class Composed {
+
+        final List<String> refilled = new ArrayList<>(List.of("a"));
+        final List<String> viewed = new ArrayList<>(List.of("a"));
+        final List<String> view = Collections.unmodifiableList(viewed);
+        final Map<String, Integer> sorted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        final Map<String, @Valid Cart> carts = new HashMap<>();
+        final List<Unusual> more = new ArrayList<>();
+        final Unusual inner = new Unusual();
+        List<String> otherName = new ArrayList<>(List.of("a"));
+        EveryKindOfBean.Range range = new EveryKindOfBean.Range(0, 9);
+        int[] ports = {80};
+        String pattern = "none";
+        Pattern compiled;
+        Cart lazy;
+        ChangeTests.Limit queue = new ChangeTests.Limit();
+
+        @Valid Cart cloned = new Cart();
+
+        @Name("max.size")
+        int limit;
+
+        @PostConstruct
+        void use() {
+            compiled = compiled == null ? Pattern.compile(pattern) : compiled;
+            getLazy();
+        }
+
+        void setPattern(String pattern) {
+            this.pattern = pattern;
+            compiled = null;
+        }
+
+        List<String> getRefilled() {
+            return refilled;
+        }
+
+        void setRefilled(List<String> values) {
+            Assert.isTrue(!values.contains("bad"), "bad");
+            refilled.clear();
+            refilled.addAll(values);
+        }
+
+        List<String> getViewed() {
+            return view;
+        }
+
+        void setViewed(List<String> values) {
+            viewed.clear();
+            viewed.addAll(values);
+        }
+
+        List<String> getRenamed() {
+            return otherName;
+        }
+
+        void setRenamed(List<String> values) {
+            otherName = values;
+        }
+
+        Map<String, Integer> getSorted() {
+            return sorted;
+        }
+
+        Map<String, Cart> getCarts() {
+            return carts;
+        }
+
+        List<Unusual> getMore() {
+            return more;
+        }
+
+        Unusual getInner() {
+            return inner;
+        }
+
+        EveryKindOfBean.Range getRange() {
+            return range;
+        }
+
+        void setRange(EveryKindOfBean.Range range) {
+            this.range = range;
+        }
+
+        void setPorts(int[] ports) {
+            this.ports = ports.clone();
+        }
+
+        void setLimit(int limit) {
+            Assert.isTrue(limit >= 0, "negative");
+            this.limit = limit;
+        }
+
+        void setLimited(int limit) {
+            queue = new ChangeTests.Limit();
+            queue.setLimit(limit);
+        }
+
+        int getLimited() {
+            return queue.getLimit();
+        }
+
+        ChangeTests.Limit getQueue() {
+            return queue;
+        }
+
+        Cart getLazy() {
+            lazy = lazy == null ? new Cart() : lazy;
+            return lazy;
+        }
+
+        Cart getCloned() {
+            return cloned;
+        }
+
+        void setCloned(Cart cart) {
+            cloned = new Cart();
+            cloned.setSize(cart.getSize());
         }
     }
 

@@ -44,6 +44,7 @@ import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEven
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
@@ -250,6 +251,26 @@ class ChangeTests {
         assertThat(List.of("made", "proxied", "scoped", "shared"))
                 .map(name -> app.getBean(name, Limit.class).getLimit())
                 .containsExactly(42, 2, 3, 4);
+    }
+
+    @Test
+    void proxyFollowsChangesAfterSpringCloudHasReplacedItsTarget() {
+        fleet.set("shop.currency=EUR", "shop.limit=10");
+        app = fleet.run(ProxiedShop.class);
+        events = app.getBean(Events.class);
+        assertThat(app.getBean(ConfigurationPropertiesRebinder.class).rebind("proxied"))
+                .isTrue();
+        apply("shop.limit", "shop.note=new");
+        assertThat(app.getBean(Shop.class)).hasToString("EUR 5 new");
+    }
+
+    @Import({Wrapping.class, Events.class})
+    static class ProxiedShop {
+
+        @Bean
+        Shop proxied() {
+            return new Shop();
+        }
     }
 
     @Test
