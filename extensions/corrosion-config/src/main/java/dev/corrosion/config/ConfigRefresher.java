@@ -53,7 +53,7 @@ final class ConfigRefresher implements SmartLifecycle {
     private final boolean followsTable;
     private final RejectionReport report;
 
-    /** Held during an update, which {@link #stop} must not wait for. Guards the next three fields. */
+    /** Held during an update, which {@link #stop} must not wait for. Guards the next two fields. */
     private final Object updating = new Object();
 
     /** The rows that the application has, by namespace. */
@@ -61,9 +61,6 @@ final class ConfigRefresher implements SmartLifecycle {
 
     /** The rows that were last accepted or rejected. */
     private Map<String, List<Entry>> tried;
-
-    /** Whether the last update failed for a reason that may pass without a change of the table. */
-    private boolean mustRetry;
 
     /** Whether the node may lack the rows, because the start has read them elsewhere. */
     private volatile boolean lacksRows;
@@ -147,7 +144,6 @@ final class ConfigRefresher implements SmartLifecycle {
             }
             if (rows.equals(accepted)) {
                 tried = rows;
-                mustRetry = false;
                 setRejection(null);
             }
             return keys;
@@ -237,14 +233,12 @@ final class ConfigRefresher implements SmartLifecycle {
             Set<String> keys = Objects.requireNonNull(updates).apply(rows, events);
             log.info("Applied configuration changes: {}{}", keys, except(needRestart.keySet()));
             accepted = rows;
-            mustRetry = false;
             setRejection(null);
             return Optional.of(keys);
         } catch (RuntimeException e) {
-            Rejection rejected = e instanceof Rejection known
-                    ? known
-                    : Rejection.of(e, changedKeys(rows), "").temporary(" while the sources were loaded");
-            mustRetry = rejected.isTemporary;
+            Rejection rejected = Rejection.find(e, Rejection.class)
+                    .orElseGet(
+                            () -> Rejection.of(e, changedKeys(rows), "").temporary(" while the sources were loaded"));
             needRestart.values().removeIf(wasSet -> !wasSet);
             log.error(
                     "{}. This instance keeps its configuration{}, and applies no other change until this is corrected",
@@ -270,7 +264,7 @@ final class ConfigRefresher implements SmartLifecycle {
 
     private void renew() {
         synchronized (updating) {
-            if (mustRetry) {
+            if (rejection != null && rejection.isTemporary) {
                 update(tried, Events.IF_CHANGED);
             } else {
                 setRejection(rejection);

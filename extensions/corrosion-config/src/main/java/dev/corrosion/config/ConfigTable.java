@@ -4,7 +4,6 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.spring.CorrosionSchema;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Replicated table {@code config}, which contains the configuration. */
 final class ConfigTable {
@@ -32,33 +31,24 @@ final class ConfigTable {
             );
             """);
 
-    /** Selects the rows of a namespace in a stable order. */
-    static final String QUERY = "SELECT application, profile, key, value, format FROM config WHERE namespace = ?"
-            + " ORDER BY application, profile, key";
-
     private ConfigTable() {}
 
     /**
      * Row of the table.
      *
      * @param key name of a property or document
-     * @param value value of the property or content of the document; rows without a value are ignored
+     * @param value value of the property or content of the document
      * @param format {@code value} for a property, otherwise the format of the document
      */
-    record Entry(
-            String application,
-            String profile,
-            String key,
-            @Nullable String value,
-            String format) {
+    record Entry(String application, String profile, String key, String value, String format) {
 
         static Entry of(Row row) {
             return new Entry(
-                    text(row.getString("application")),
-                    text(row.getString("profile")),
-                    text(row.getString("key")),
-                    row.getString("value"),
-                    text(row.getString("format")));
+                    text(row, "application"),
+                    text(row, "profile"),
+                    text(row, "key"),
+                    text(row, "value"),
+                    text(row, "format"));
         }
 
         /** Returns the key of the row for log and error messages. */
@@ -67,11 +57,15 @@ final class ConfigTable {
         }
     }
 
+    /** Selects the rows that have a value, in a stable order. A document may have been written as a blob. */
     static Statement query(String namespace) {
-        return Statement.of(QUERY, namespace);
+        return Statement.of(
+                "SELECT application, profile, key, CAST(value AS TEXT) AS value, format FROM config"
+                        + " WHERE namespace = ? AND value IS NOT NULL ORDER BY application, profile, key",
+                namespace);
     }
 
-    static String text(@Nullable String column) {
-        return Objects.requireNonNull(column, "Column of table config must not be NULL");
+    private static String text(Row row, String column) {
+        return Objects.requireNonNull(row.getString(column), "Column of table config must not be NULL");
     }
 }

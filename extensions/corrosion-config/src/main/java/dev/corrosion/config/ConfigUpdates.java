@@ -55,15 +55,7 @@ final class ConfigUpdates {
      * @throws RuntimeException likewise, if a source other than the table cannot be loaded
      */
     Set<String> apply(Map<String, List<Entry>> rows, Events events) {
-        StagedChange change;
-        try {
-            change = RowsOfRefresh.during(rows, () -> new StagedChange(ready));
-        } catch (RuntimeException e) {
-            throw Rejection.find(e, MalformedDocumentException.class)
-                    .<RuntimeException>map(
-                            document -> new Rejection(List.of(document.key), String.valueOf(document.getMessage())))
-                    .orElse(e);
-        }
+        StagedChange change = RowsOfRefresh.during(rows, () -> new StagedChange(ready));
         Set<ConfigurationPropertyName> changed =
                 new PropertySnapshot(change.environment).changedSince(new PropertySnapshot(context.getEnvironment()));
         check(change.environment, changed);

@@ -69,7 +69,9 @@ final class CorrosionConfigDataLoader implements ConfigDataLoader<ConfigImport> 
                 new ConfigSelection(resource.namespace, List.copyOf(applications), resource.profiles);
         LocalCopy copy =
                 new LocalCopy(resource, binder, name.isBlank() ? null : name, properties.firstSyncTimeout(), log);
-        List<Entry> entries = RowsOfRefresh.find(resource.namespace).orElseGet(() -> copy.read(loaded)).stream()
+        List<Entry> entries = RowsOfRefresh.find(resource.namespace)
+                .map(List::stream)
+                .orElseGet(() -> copy.read(loaded).stream().map(Entry::of))
                 .filter(selection::concerns)
                 .toList();
         loaded.selections.add(selection);

@@ -2,7 +2,7 @@ package dev.corrosion.config;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
-import dev.corrosion.config.ConfigTable.Entry;
+import dev.corrosion.Row;
 import dev.corrosion.spring.autoconfigure.EarlyAgent;
 import dev.corrosion.spring.autoconfigure.EarlyDatabase;
 import dev.corrosion.spring.autoconfigure.EarlyOptions;
@@ -21,8 +21,11 @@ import org.springframework.boot.context.properties.bind.Binder;
  * Reads the table {@code config} from the agent, if the application has one, otherwise from the local database file. Before that, the
  * node is opened to catch up with a peer. If there is no file, it waits longer and receives all data. Its schema then consists of this
  * table and the files from the configuration properties.
+ *
+ * @param timeout maximum time to wait for a peer
  */
-final class LocalCopy {
+record LocalCopy(
+        ConfigImport resource, Binder binder, @Nullable String application, Duration timeout, Log log) {
 
     private static final String TABLE = "config";
 
@@ -36,28 +39,13 @@ final class LocalCopy {
                 AND (EXISTS (SELECT 1 FROM __corrosion_meta WHERE name = 'joining')
                     OR NOT EXISTS (SELECT 1 FROM __corrosion_meta WHERE name = 'clustered'))""";
 
-    private final ConfigImport resource;
-    private final Binder binder;
-    private final @Nullable String application;
-    private final Duration timeout;
-    private final Log log;
-
-    /** @param timeout maximum time to wait for a peer */
-    LocalCopy(ConfigImport resource, Binder binder, @Nullable String application, Duration timeout, Log log) {
-        this.resource = resource;
-        this.binder = binder;
-        this.application = application;
-        this.timeout = timeout;
-        this.log = log;
-    }
-
     /**
-     * Returns the rows of the namespace, in the order of {@link ConfigTable#QUERY}.
+     * Returns the rows of the namespace, in the order of {@link ConfigTable#query}.
      *
      * @throws NoFirstCopyException if there is no local copy, no peer answered in time, and the import is not optional
      * @throws CorrosionException if the file cannot be read or the node cannot be opened
      */
-    List<Entry> read(LoadedConfig loaded) {
+    List<Row> read(LoadedConfig loaded) {
         List<Path> local = EarlyOptions.localDatabases(binder);
         if (!local.isEmpty()) {
             loaded.isFromPeer = local.size() > 1;
@@ -71,30 +59,22 @@ final class LocalCopy {
             return readAgent();
         }
         Path database = EarlyOptions.database(binder);
-        Path incomplete = incomplete(database);
-        Optional<List<Entry>> here = Files.exists(incomplete) ? Optional.empty() : readFile(database);
-        if (here.isEmpty()) {
-            if (!EarlyDatabase.isBuildTime()) {
-                create(incomplete);
-            }
-            fetch();
-            delete(incomplete);
-            here = readFile(database);
+        // This file exists until the first copy is complete. Without it, a start after a failed or killed one would
+        // find the
+        // empty table of the new database and run without configuration.
+        Path incomplete = database.resolveSibling(database.getFileName() + "-first-copy");
+        if (Files.exists(incomplete) || readFile(database).isEmpty()) {
+            fetch(incomplete);
         } else if (!loaded.hasAskedPeers && !timeout.isZero()) {
             catchUp(isBlank(database));
-            here = readFile(database);
         }
         loaded.hasAskedPeers = true;
-        return here.orElse(List.of());
+        return readFile(database).orElse(List.of());
     }
 
-    private List<Entry> readAgent() {
+    private List<Row> readAgent() {
         try {
-            return EarlyDatabase.isBuildTime()
-                    ? List.of()
-                    : EarlyAgent.query(binder, resource.resources, ConfigTable.query(resource.namespace)).stream()
-                            .map(Entry::of)
-                            .toList();
+            return EarlyAgent.query(binder, resource.resources, ConfigTable.query(resource.namespace));
         } catch (CorrosionException e) {
             if (!resource.optional) {
                 throw e;
@@ -104,43 +84,8 @@ final class LocalCopy {
         }
     }
 
-    /**
-     * Returns the file that exists until the first copy is complete. Without it, a start after a failed or killed one would
-     * find the empty table of the new database and run without configuration.
-     */
-    private static Path incomplete(Path database) {
-        return database.resolveSibling(database.getFileName() + "-first-copy");
-    }
-
-    private static void create(Path file) {
-        try {
-            Files.createDirectories(Objects.requireNonNull(file.toAbsolutePath().getParent()));
-            Files.writeString(file, "");
-        } catch (IOException e) {
-            throw new CorrosionException("Failed to write " + file + " next to the database: " + e, e);
-        }
-    }
-
-    private static void delete(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            throw new CorrosionException("Failed to delete " + file + " next to the database: " + e, e);
-        }
-    }
-
-    private Optional<List<Entry>> readFile(Path database) {
-        return EarlyDatabase.read(
-                database,
-                TABLE,
-                ConfigTable.QUERY,
-                List.of(resource.namespace),
-                row -> new Entry(
-                        ConfigTable.text(row.getString(1)),
-                        ConfigTable.text(row.getString(2)),
-                        ConfigTable.text(row.getString(3)),
-                        row.getString(4),
-                        ConfigTable.text(row.getString(5))));
+    private Optional<List<Row>> readFile(Path database) {
+        return EarlyDatabase.read(database, TABLE, ConfigTable.query(resource.namespace));
     }
 
     /** Returns whether the database has no configuration and has never had the data of a peer, as one that a build left in an image. */
@@ -174,10 +119,18 @@ final class LocalCopy {
         }
     }
 
-    private void fetch() {
-        CorrosionOptions options = EarlyOptions.of(binder, application, resource.resources, ConfigTable.SCHEMA);
-        if (!EarlyDatabase.fetch(options, timeout)) {
-            lackFirstCopy(options);
+    private void fetch(Path incomplete) {
+        try {
+            Files.createDirectories(
+                    Objects.requireNonNull(incomplete.toAbsolutePath().getParent()));
+            Files.writeString(incomplete, "");
+            CorrosionOptions options = EarlyOptions.of(binder, application, resource.resources, ConfigTable.SCHEMA);
+            if (!EarlyDatabase.fetch(options, timeout)) {
+                lackFirstCopy(options);
+            }
+            Files.deleteIfExists(incomplete);
+        } catch (IOException e) {
+            throw new CorrosionException("Failed to write or delete " + incomplete + " next to the database: " + e, e);
         }
     }
 

@@ -38,14 +38,13 @@ final class PropertySources {
     /**
      * Returns the property sources; each overrides those before it.
      *
-     * @throws CorrosionException if a document cannot be parsed
+     * @throws Rejection if a document cannot be parsed
      */
     static List<MapPropertySource> of(ConfigSelection selection, List<Entry> entries, Activation activation) {
         List<MapPropertySource> sources = new ArrayList<>();
         for (String application : selection.applications()) {
             List<Entry> rows = entries.stream()
-                    .filter(entry ->
-                            entry.value() != null && entry.application().equals(application))
+                    .filter(entry -> entry.application().equals(application))
                     .toList();
             for (String profile : profiles(selection, rows)) {
                 List<Entry> group = rows.stream()
@@ -62,7 +61,7 @@ final class PropertySources {
         Set<String> profiles = new LinkedHashSet<>(List.of(""));
         rows.stream()
                 .filter(PropertySources::isOrder)
-                .flatMap(order -> Arrays.stream(text(order).split(",")))
+                .flatMap(order -> Arrays.stream(order.value().split(",")))
                 .map(String::strip)
                 .forEach(profiles::add);
         profiles.addAll(selection.profiles());
@@ -79,7 +78,7 @@ final class PropertySources {
         Map<String, Object> values = new LinkedHashMap<>();
         for (Entry entry : group) {
             if (entry.format().equalsIgnoreCase(VALUE)) {
-                values.put(entry.key(), text(entry));
+                values.put(entry.key(), entry.value());
             } else {
                 sources.addAll(document(namespace, entry, activation));
             }
@@ -101,7 +100,8 @@ final class PropertySources {
                     .map(document -> activation.usable(document, true))
                     .toList();
         } catch (IOException | RuntimeException e) {
-            throw new MalformedDocumentException(entry, fault(e));
+            String what = "Failed to parse document " + entry.describe() + " in table config as " + entry.format();
+            throw new Rejection(List.of(entry.key()), what + ": " + fault(e));
         }
     }
 
@@ -119,7 +119,7 @@ final class PropertySources {
 
     /** Encodes a document as its loader expects it: YAML in UTF-8, properties in ISO 8859-1 with escapes. */
     private static byte[] bytes(Entry entry) {
-        String text = text(entry);
+        String text = entry.value();
         String document = text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
         return (entry.format().equalsIgnoreCase("properties") ? PropertiesText.toAscii(document) : document)
                 .getBytes(StandardCharsets.UTF_8);
@@ -134,9 +134,5 @@ final class PropertySources {
                 throw new CorrosionException(
                         "Unknown format '" + entry.format() + "'; must be value, properties, yaml or json");
         };
-    }
-
-    private static String text(Entry entry) {
-        return ConfigTable.text(entry.value());
     }
 }

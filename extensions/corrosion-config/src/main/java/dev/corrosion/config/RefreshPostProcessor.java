@@ -18,7 +18,7 @@ final class RefreshPostProcessor implements BeanPostProcessor {
 
     RefreshPostProcessor(ConfigurableApplicationContext context) {
         this.context = context;
-        this.scopedBeans = ScopedBeans.install(context.getBeanFactory());
+        this.scopedBeans = new ScopedBeans(context.getBeanFactory());
     }
 
     @Override

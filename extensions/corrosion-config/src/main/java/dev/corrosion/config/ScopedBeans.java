@@ -48,18 +48,12 @@ final class ScopedBeans implements Scope {
     private final GenericScope scope;
     private volatile long endOfPause;
 
-    private ScopedBeans(ConfigurableListableBeanFactory beans, GenericScope scope) {
+    /** Takes the place of the scope, which must happen before the first scoped bean is created. */
+    ScopedBeans(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
-        this.scope = scope;
+        this.scope = BeanFactoryUtils.beanOfTypeIncludingAncestors(beans, RefreshScope.class, false, false);
         ReflectionUtils.makeAccessible(LOCK_OF_BEAN);
-    }
-
-    /** Takes the place of the scope. Call it before the first scoped bean is created. */
-    static ScopedBeans install(ConfigurableListableBeanFactory beans) {
-        ScopedBeans scoped = new ScopedBeans(
-                beans, BeanFactoryUtils.beanOfTypeIncludingAncestors(beans, RefreshScope.class, false, false));
-        beans.registerScope(RefreshAutoConfiguration.REFRESH_SCOPE_NAME, scoped);
-        return scoped;
+        beans.registerScope(RefreshAutoConfiguration.REFRESH_SCOPE_NAME, this);
     }
 
     /** Runs a change while calls wait. The change gets the names of the beans that work before it. */

@@ -123,6 +123,13 @@ class RollbackTests {
     }
 
     @Test
+    void valueThatWasWrittenAsABlobIsReadAsText() {
+        fleet.peer.write(Statement.of("INSERT INTO config (key, value) VALUES ('note', CAST('grün' AS BLOB))"));
+        assertThat(await().until(() -> app.getEnvironment().getProperty("note"), note -> note != null))
+                .isEqualTo("grün");
+    }
+
+    @Test
     void levelsFollowGroupsAndDeletions() {
         app.getBean(LoggingSystem.class).setLogLevel("com.shop.own", LogLevel.ERROR);
         fleet.set(
