@@ -24,7 +24,6 @@ import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.ReplicatedTable;
-import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.SpooledRows;
@@ -33,20 +32,15 @@ import dev.corrosion.node.antientropy.AntiEntropy;
 import dev.corrosion.node.antientropy.SyncServer;
 import dev.corrosion.node.damage.DamageWatch;
 import dev.corrosion.node.damage.Healing;
-import dev.corrosion.node.damage.StartCheck;
 import dev.corrosion.node.members.MemberStore;
 import dev.corrosion.node.members.Membership;
 import dev.corrosion.node.members.SeedResolver;
 import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.Bandwidth;
-import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.node.runtime.DiskProbe;
-import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.Futures;
 import dev.corrosion.node.runtime.Host;
-import dev.corrosion.node.runtime.MeteredTransport;
 import dev.corrosion.node.runtime.NodeContext;
-import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.StallDetector;
 import dev.corrosion.node.security.NodeSecurity;
 import dev.corrosion.node.security.WriteGuard;
@@ -60,7 +54,6 @@ import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.sqlite.Statements;
 import dev.corrosion.subscription.Subscriptions;
-import dev.corrosion.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -72,10 +65,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
@@ -112,63 +105,12 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         return open(options, policy, host, null);
     }
 
-    /** Opens the database, then the transport, then all other components. Closes what is open if one of them fails. */
     static CorrosionNode open(
             CorrosionOptions options, SnapshotPolicy policy, Host host, @Nullable SeedRegistry registry) {
-        ClusterBinding binding = ClusterBinding.of(options, () -> ClusterTransport.seeds(options));
-        SeedResolver seeds = new SeedResolver(options.cluster().bootstrap(), registry, host.newExecutor("seeds", 1, 1));
-        Replica replica = new Replica(host::newActorId, options.keepIdentity());
-        StartCheck check = StartCheck.run(
-                options.database(),
-                registry != null || !options.cluster().bootstrap().isEmpty(),
-                host);
-        Database database = host.openDatabase(options, replica);
-        try {
-            StartupState state = Futures.join(database.writeInternal(connection ->
-                    StartupState.load(connection, replica, options, host.clock(), seeds.listsHolders(), check)));
-            Transport transport =
-                    host.openTransport(options, binding, replica.own().id());
-            try {
-                EventLoop loop = host.newLoop(transport);
-                NodeCounters counters = new NodeCounters(loop::now);
-                NodeContext context = new NodeContext(
-                        options,
-                        new AtomicReference<>(options.schema()),
-                        host,
-                        host.clock().instant(),
-                        loop,
-                        database,
-                        replica,
-                        state.ledger(),
-                        new MeteredTransport(transport, counters),
-                        counters);
-                return open(context, seeds, state, policy);
-            } catch (Throwable e) {
-                transport.close();
-                throw e;
-            }
-        } catch (Throwable e) { // an Error, too, must not leave the file locked
-            database.close();
-            throw e;
-        }
+        return new NodeStart(options, policy, host, registry).run();
     }
 
-    private static CorrosionNode open(
-            NodeContext context, SeedResolver seeds, StartupState state, SnapshotPolicy policy) {
-        Subscriptions subscriptions = NodeSubscriptions.open(context);
-        try {
-            CorrosionNode node = new CorrosionNode(context, seeds, subscriptions, state, policy);
-            node.start(state);
-            // Until this node is a member in SQL, the views would take its instances for those of an unknown node.
-            context.host().await(node.membership.started(), Duration.ofSeconds(5));
-            return node;
-        } catch (Throwable e) {
-            subscriptions.close(); // their journal is a separate file
-            throw e;
-        }
-    }
-
-    private CorrosionNode(
+    CorrosionNode(
             NodeContext context,
             SeedResolver seeds,
             Subscriptions subscriptions,
@@ -250,7 +192,8 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         replication.publish(version, null);
     }
 
-    private void start(StartupState state) {
+    void start(StartupState state) {
+        state.damage().ifPresent(parts.damage()::foundAtStart);
         parts.healing().start(state.healing());
         replication.start(antiEntropy, parts.identity()::giveUp);
         membership.reportCopiesTo(parts.identity());
@@ -528,12 +471,17 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
 
     /** Closes all components without telling the other members. */
     void release() {
+        seeds.close();
+        releaseExceptSeeds();
+    }
+
+    /** Leaves the seed nodes and their registry to the node that takes this one's place. */
+    void releaseExceptSeeds() {
         stalls.close();
         security.close();
         disk.close();
         parts.damage().close();
         parts.healing().close();
-        seeds.close();
         antiEntropy.stop();
         readers.shutdownNow();
         context.transport().close();
@@ -547,6 +495,10 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
 
     Membership membership() {
         return membership;
+    }
+
+    Future<Void> healable() {
+        return parts.damage().healable();
     }
 
     Verifier verifier() {

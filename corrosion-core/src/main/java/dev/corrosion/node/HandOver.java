@@ -184,7 +184,9 @@ final class HandOver {
             loop.execute(() -> {
                 stopping = true;
                 held = context.ledger().snapshot();
-                if (!writer.isWriting() && context.committedVersions().isEmpty()) {
+                // A damaged node passes its writes on when it heals.
+                if (context.database().isDamaged()
+                        || (!writer.isWriting() && context.committedVersions().isEmpty())) {
                     result.complete(Optional.empty());
                 }
                 tick();

@@ -74,6 +74,8 @@ final class PeerMessageRouter implements TransportListener {
                 parts.antiEntropy().tables().serve(from, tables, responder);
             } else if (message instanceof ClockReading) {
                 parts.clocks().answer(from, responder);
+            } else if (parts.damage().isDamaged()) {
+                responder.fail(); // its rows may be wrong, and its versions incomplete
             } else if (message instanceof VerifyMessage question) {
                 parts.verifier().serve(from, question, responder);
             } else if (message instanceof SyncMessage sync) {

@@ -9,6 +9,7 @@ import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.node.antientropy.SyncMarks;
 import dev.corrosion.node.antientropy.SyncProgress;
+import dev.corrosion.node.damage.DamageWatch;
 import dev.corrosion.node.damage.Healing;
 import dev.corrosion.node.damage.StartCheck;
 import dev.corrosion.node.members.MemberStore;
@@ -38,6 +39,7 @@ import org.slf4j.LoggerFactory;
  * @param runs the members, and this node under its previous identity
  * @param unfinished previous identity, if the ledger lacks some of the versions that it had used
  * @param healing whether it takes the place of a damaged database, and has not healed yet
+ * @param damage see {@link StartCheck#damage}
  * @param lostWrites see {@link StartCheck#hasLostWrites}
  */
 record StartupState(
@@ -49,6 +51,7 @@ record StartupState(
         boolean joining,
         SyncStateMachine.Memory memory,
         boolean healing,
+        Optional<String> damage,
         boolean lostWrites) {
 
     private static final Logger log = LoggerFactory.getLogger(StartupState.class);
@@ -109,7 +112,9 @@ record StartupState(
         }
         Ledger ledger = Ledger.load(
                 connection, replica.own().id(), Math.max(version, replica.own().version()));
-        if (previous != null && ledger.of(previous.actorId()).prefix() >= previous.version()) {
+        if (check.damage().isPresent()) {
+            previous = null; // it stays on record, since its writes are carried over
+        } else if (previous != null && ledger.of(previous.actorId()).prefix() >= previous.version()) {
             replica.own().forgetPrevious(connection);
             previous = null;
         }
@@ -117,7 +122,7 @@ record StartupState(
         List<MemberRecord> others = members.stream()
                 .filter(member -> !member.id().equals(replica.own().id()))
                 .toList();
-        replica.own().hasMembers(!isNew && !others.isEmpty());
+        replica.own().hasMembers(check.damage().isPresent() || (!isNew && !others.isEmpty()));
         return new StartupState(
                 ledger,
                 members,
@@ -127,6 +132,7 @@ record StartupState(
                 SyncMarks.isJoining(connection),
                 SyncMarks.load(connection, others, replica.own().isCopy()),
                 healing,
+                check.damage(),
                 check.hasLostWrites());
     }
 
@@ -139,7 +145,9 @@ record StartupState(
 
     SyncProgress progress(NodeContext context, MemberView view, Applier applier) {
         Optional<String> reason = healing ? Optional.of(Healing.reason()) : Optional.empty();
-        return new SyncProgress(context, view, applier, start(context.self()), memory, reason, lostWrites);
+        Optional<String> waiting =
+                damage.map(text -> DamageWatch.reason(context.database().file(), text));
+        return new SyncProgress(context, view, applier, start(context.self()), memory, reason, waiting, lostWrites);
     }
 
     /** Returns what the database has had of a cluster. */
@@ -152,6 +160,6 @@ record StartupState(
         }
         boolean alone = Set.of(self).containsAll(ledger.snapshot().keySet())
                 && members.stream().allMatch(member -> member.id().equals(self));
-        return alone ? InitialSync.Start.ALONE : InitialSync.Start.MEMBER;
+        return alone && damage.isEmpty() ? InitialSync.Start.ALONE : InitialSync.Start.MEMBER;
     }
 }

@@ -161,6 +161,11 @@ public interface Database extends AutoCloseable {
     /** Ends the writer thread, since writes would spread this damage. Does not block. */
     void endWrites(String damage);
 
+    /** Returns whether damage has ended the writer thread. */
+    default boolean isDamaged() {
+        return writerFailure().filter(SqlErrors::isDamaged).isPresent();
+    }
+
     /** Returns {@link DatabaseLoad#diskError}, without asking the file system. */
     Optional<String> diskError();
 

@@ -240,7 +240,7 @@ public final class SyncStateMachine {
         return new SyncState(
                 taken.to(),
                 isSynced(),
-                initial.isCopying(),
+                initial.isCopying() && damage.isEmpty(),
                 taken.reason().get(),
                 repair().isPresent() || (initial.isRefused() && taken.to() != Phase.STANDALONE));
     }

@@ -8,6 +8,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.WriteRule;
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
 import dev.corrosion.internal.NodeInternals;
@@ -18,7 +19,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +76,35 @@ class DamageTest {
             await().until(() -> healed.syncState().isReady());
             assertThat(healed.query(Statement.of(TITLES)).get(0).values()).containsExactly(500L);
             assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+        }
+    }
+
+    /** The file of the identity is missing, as in a copy, so the damaged node takes another ID. With write rules it carries over only its own writes. */
+    @Test
+    @Tag("medium")
+    void startHealsByItselfIfAMemberAnswers(@TempDir Path directory) throws Exception {
+        try (TestCluster cluster = new TestCluster(directory)) {
+            Corrosion a = cluster.start("a");
+            Corrosion b = cluster.start("b");
+            a.write(FILL);
+            TestCluster.awaitCluster(a, b);
+            TestCluster.awaitSameVersions(a, b);
+            cluster.stop(a);
+            TestCluster.add(b, "only here");
+            cluster.stop(b);
+            Path file = cluster.database("b");
+            DiskDamage.zeroLeaf(file, "todo");
+            Files.delete(DiskDamage.beside(file, ".actor"));
+            byte[] found = Files.readAllBytes(file);
+            cluster.start("a");
+
+            Corrosion healed = cluster.start(cluster.options("b", null)
+                    .writeRules(List.of(new WriteRule(List.of("other"), Set.of(), Set.of("writer")))));
+
+            assertThat(DiskDamage.beside(file, "-damaged-1").resolve("corrosion.db"))
+                    .hasBinaryContent(found);
+            await().until(() -> healed.syncState().isReady());
+            assertThat(TestCluster.todos(healed)).hasSize(501);
         }
     }
 

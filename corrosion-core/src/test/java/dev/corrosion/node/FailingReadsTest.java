@@ -2,6 +2,7 @@ package dev.corrosion.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
@@ -14,6 +15,8 @@ import dev.corrosion.build.TestJvm;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
+import dev.corrosion.store.DiskDamage;
+import dev.corrosion.store.sqlite.SizeLimits;
 import dev.corrosion.subscription.journal.Journal;
 import dev.corrosion.subscription.journal.JournalSettings;
 import java.io.IOException;
@@ -50,6 +53,12 @@ class FailingReadsTest {
         run(directory, "peer", "query", "write", "timeout");
     }
 
+    @Test
+    @Tag("long")
+    void checkpointAndCarryOverLoseNothing(@TempDir Path directory) throws Exception {
+        run(directory, "checkpoint", "stop", "query", "carry");
+    }
+
     private static void run(Path directory, String... steps) throws Exception {
         Path source = directory.resolve("failing-reads.c");
         // The temporary directory may be in a file system from which nothing can be loaded.
@@ -84,7 +93,7 @@ class FailingReadsTest {
         Files.createSymbolicLink(errno(), Path.of(code));
     }
 
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) throws Exception {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(2));
         try (TestCluster cluster = new TestCluster(errno().resolveSibling(""))) {
             Corrosion first = cluster.start("a");
@@ -103,6 +112,22 @@ class FailingReadsTest {
                     case "write" -> outlasts(node, EIO, write);
                     case "timeout" -> outlasts(node, ETIMEDOUT, write);
                     case "journal" -> keepsJournal(node);
+                    case "checkpoint" -> outlastsCheckpoint(node);
+                    case "stop" -> {
+                        node.write(Statement.of("UPDATE todo SET title = 'in the WAL'"));
+                        failReads(EIO);
+                        cluster.stop(node);
+                        Files.delete(errno());
+                        Corrosion next = cluster.start("a");
+                        assertThat(next.query(Statement.of("SELECT 1 FROM todo WHERE title = 'in the WAL'")))
+                                .hasSize(1);
+                        cluster.stop(next);
+                        continue;
+                    }
+                    case "carry" -> {
+                        carriesOver(cluster, node);
+                        continue;
+                    }
                     default -> {}
                 }
                 write.run();
@@ -128,6 +153,47 @@ class FailingReadsTest {
         await().until(() ->
                 node.syncState().isReady() && node.status().problems().isEmpty());
         assertThat(reopened).isFalse();
+    }
+
+    /** The writer has its pages in the cache, so only the checkpoint reads the WAL. */
+    private static void outlastsCheckpoint(Corrosion node) throws IOException {
+        Statement write =
+                Statement.of("UPDATE todo SET done = done + 1, title = replace(hex(zeroblob(20000)), '0', done % 10)");
+        node.write(write);
+        node.write(write);
+        failReads(EIO + " corrosion.db-wal");
+        Path wal = errno().resolveSibling("a/corrosion.db-wal");
+        long done = 2;
+        while (Files.size(wal) < SizeLimits.WAL_STEP_BYTES + (200 << 10)
+                && catchThrowable(() -> node.write(write)) == null) {
+            done++;
+        }
+        assertThat(Files.size(wal)).isGreaterThan(SizeLimits.WAL_STEP_BYTES);
+        await().until(() -> node.syncState().reason().contains("cannot be read"));
+
+        Files.delete(errno());
+
+        await().until(() -> node.syncState().isReady());
+        assertThat(node.query(Statement.of("SELECT done FROM todo")).get(0).values())
+                .containsExactly(done);
+    }
+
+    private static void carriesOver(TestCluster cluster, Corrosion node) throws Exception {
+        Corrosion peer = cluster.start("b");
+        TestCluster.awaitCluster(node, peer);
+        cluster.stop(peer);
+        TestCluster.add(node, "only here");
+        cluster.stop(node);
+        DiskDamage.zeroLeaf(cluster.database("a"), "label");
+        cluster.start("b");
+        failReads(EIO + " working-copy");
+
+        Corrosion healing = cluster.start("a");
+        await().until(() -> healing.syncState().reason().contains("has failed to carry over"));
+        Files.delete(errno());
+
+        await().until(() -> healing.syncState().isReady());
+        assertThat(TestCluster.todos(healing)).hasSize(2);
     }
 
     private static void keepsJournal(Corrosion node) throws IOException {

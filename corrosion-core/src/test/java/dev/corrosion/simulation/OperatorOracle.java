@@ -138,7 +138,16 @@ final class OperatorOracle implements Invariant {
     }
 
     List<NodeRun> nodes() {
-        return world.machines.stream().map(this::node).filter(Objects::nonNull).toList();
+        return world.machines.stream()
+                .map(this::node)
+                .filter(Objects::nonNull)
+                .filter(this::isJudged)
+                .toList();
+    }
+
+    /** A damaged node is not ready, and owes nothing. */
+    private boolean isJudged(NodeRun process) {
+        return process == node(process.machine()) && !process.database().isDamaged();
     }
 
     static Map<RowKey, Long> rows(NodeRun process) {
@@ -260,14 +269,14 @@ final class OperatorOracle implements Invariant {
 
     @Override
     public void started(NodeRun process) {
-        if (process == node(process.machine())) {
+        if (isJudged(process)) {
             leases.put(process.machine(), rows(process, "leases"));
         }
     }
 
     @Override
     public void stopping(NodeRun process) {
-        if (process == node(process.machine())) {
+        if (isJudged(process)) {
             observe(process);
             if (process.node().handOver().equals(SimulatedNode.HANDED_OVER)) {
                 checkHandOver(process);
@@ -303,7 +312,7 @@ final class OperatorOracle implements Invariant {
 
     @Override
     public void committed(NodeRun process) {
-        if (process == node(process.machine())) {
+        if (isJudged(process)) {
             Map<RowKey, Long> after = rows(process, "leases");
             Objects.requireNonNull(leases.put(process.machine(), after)).forEach((lease, end) -> {
                 if (!after.containsKey(lease) && hasDeleted(process, lease)) {

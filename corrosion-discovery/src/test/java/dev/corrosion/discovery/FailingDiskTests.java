@@ -6,12 +6,15 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.build.FailingDisk;
+import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
+import dev.corrosion.discovery.registration.Machine;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.test.TestCluster;
 import dev.corrosion.test.TestNode;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -79,6 +82,21 @@ class FailingDiskTests {
 
         await().until(() -> ports().isEmpty() && discovery.instances(query).isEmpty() && watched.get() == 0);
         watching.dispose();
+    }
+
+    @Test
+    void registryIsCreatedAndWritesItsMachineLater() {
+        FailingDisk.fail(caller);
+        cluster.stop(cluster.node(1));
+        await().until(() -> !caller.syncState().isReady());
+
+        CorrosionServiceRegistry registry =
+                new CorrosionServiceRegistry(caller, new Machine("127.0.0.1", List.of(), "", "late", "", Map.of()));
+        FailingDisk.repair(caller);
+
+        await().until(() -> !caller.query(Statement.of("SELECT 1 FROM machines WHERE zone = 'late'"))
+                .isEmpty());
+        registry.close();
     }
 
     @Test

@@ -6,6 +6,7 @@ import dev.corrosion.store.file.FileCheck;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Counts the checkpoints of a database, by which a file and a WAL of different times are told apart. SQLite would combine their pages,
@@ -93,7 +94,9 @@ public final class CheckpointCounts {
             if (older) {
                 return WalAge.TOO_NEW;
             }
-            return begun == null || begun.equals(inFile) ? WalAge.UNKNOWN : WalAge.NEWER;
+            boolean equal =
+                    Objects.equals(begun, inFile) && Objects.equals(done, InternalTables.meta(alone, done(actor)));
+            return begun == null || equal ? WalAge.UNKNOWN : WalAge.NEWER;
         } catch (SQLException e) {
             return WalAge.UNKNOWN;
         }

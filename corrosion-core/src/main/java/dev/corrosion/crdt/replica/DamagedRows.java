@@ -81,6 +81,11 @@ public final class DamagedRows implements AutoCloseable {
         return tolerate(() -> Identity.current(connection));
     }
 
+    /** Returns the actor that a copied database had before it started with the damage; null if there is none. */
+    public @Nullable ActorId previousOwner() throws SQLException {
+        return tolerate(() -> Identity.previousIfAny(connection));
+    }
+
     /** Returns the versions of the database; null if they are unreadable. */
     public @Nullable Map<ActorId, ActorVersions> holds() throws SQLException {
         ActorId owner = owner();

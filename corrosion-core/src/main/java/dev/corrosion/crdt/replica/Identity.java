@@ -62,6 +62,12 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
                 : current(connection);
     }
 
+    /** Returns the previous actor if one is on record. */
+    static @Nullable ActorId previousIfAny(Connection connection) throws SQLException {
+        Long number = InternalTables.meta(connection, PREVIOUS_ACTOR);
+        return number == null ? null : actor(connection, number);
+    }
+
     private static List<String> clocks(Connection connection) throws SQLException {
         return ClockTables.names(PlainSql.list(connection, "SELECT id FROM __corrosion_table", row -> row.getLong(1)));
     }

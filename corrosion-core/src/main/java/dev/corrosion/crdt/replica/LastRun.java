@@ -38,14 +38,18 @@ public record LastRun(
         return version > 0 || closed || Boolean.TRUE.equals(members);
     }
 
+    /** Returns whether a database has the actor of this run. */
+    public boolean isOf(Connection database) throws SQLException {
+        return actor.equals(Identity.currentIfAny(database));
+    }
+
     /** Returns whether this run was stopped in order, and a database has all that it wrote. */
     public boolean endedWith(Connection database) throws SQLException {
-        return closed && actor.equals(Identity.currentIfAny(database)) && Identity.lastVersion(database) == version;
+        return closed && isOf(database) && Identity.lastVersion(database) == version;
     }
 
     /** Returns how many of the versions that this run had on disk a database of the same actor lacks. */
     public long lostBy(Connection database) throws SQLException {
-        boolean isOwn = actor.equals(Identity.currentIfAny(database));
-        return isOwn ? Math.max(0, version - Identity.lastVersion(database)) : 0;
+        return isOf(database) ? Math.max(0, version - Identity.lastVersion(database)) : 0;
     }
 }

@@ -1,14 +1,22 @@
 package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.CorrosionException;
+import dev.corrosion.ledger.Horizon;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.SingleReplyExchange;
 import dev.corrosion.node.tombstones.HorizonFingerprint;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.message.Message;
+import dev.corrosion.protocol.sync.HorizonMismatch;
+import dev.corrosion.protocol.sync.SyncHolds;
 import dev.corrosion.protocol.sync.SyncMessage;
+import dev.corrosion.protocol.sync.SyncPhase;
+import dev.corrosion.protocol.sync.SyncRequest;
 import dev.corrosion.transport.Peer;
 import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -37,6 +45,10 @@ public final class PeerLedgers {
 
     private CompletableFuture<LedgerComparison.Found> compare(
             ActorId member, InetSocketAddress address, boolean lacking, Consumer<Peer> answering) {
+        if (context.database().isDamaged()) {
+            // A member that saw this ledger and horizon would wait for rows that it never gets.
+            return CompletableFuture.failedFuture(new CorrosionException("the database of this node is damaged"));
+        }
         Function<SyncMessage, CompletableFuture<Message>> ask =
                 question -> SingleReplyExchange.ask(context.transport(), address, question)
                         .thenApply(answer -> {
@@ -47,6 +59,21 @@ public final class PeerLedgers {
             replicated.accumulateAndGet(found.ledger().apply(context.self()).prefix(), Math::max);
             return found;
         });
+    }
+
+    /** Asks like a new node whether a member has the cluster's data. Only an answer under the member's own horizon tells that. */
+    public CompletableFuture<Boolean> isSource(MemberRecord member) {
+        return askAsNew(member, Horizon.NONE)
+                .thenCompose(answer -> answer instanceof HorizonMismatch other
+                        ? askAsNew(member, other.horizon())
+                        : CompletableFuture.completedFuture(answer))
+                .thenApply(answer -> answer instanceof SyncHolds holds && holds.phase() == SyncPhase.COMPLETE);
+    }
+
+    private CompletableFuture<Message> askAsNew(MemberRecord member, Horizon collected) {
+        SyncRequest all = new SyncRequest(0, Set.of(0), 0, Map.of(), collected.fingerprint(), collected);
+        return SingleReplyExchange.ask(context.transport(), member.address(), all)
+                .thenApply(answer -> answer.messageOf(member.id()));
     }
 
     /** Asks a member which versions it has. */

@@ -33,7 +33,6 @@ import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.protocol.sync.QuorumView;
 import dev.corrosion.protocol.sync.SyncFetch;
-import dev.corrosion.protocol.sync.SyncPhase;
 import dev.corrosion.sync.SyncEffect;
 import dev.corrosion.sync.SyncEvent;
 import dev.corrosion.sync.SyncScheduler;
@@ -287,15 +286,6 @@ public final class SyncClient {
 
     CompletableFuture<Map<ActorId, RangeSet>> lackingOf(MemberRecord member) {
         return ledgers.compare(member.id(), member.address(), false).thenApply(found -> lacking(member.id(), found));
-    }
-
-    /** Asks whether a member has the cluster's data and is not damaged. Needs no disk, and does not fail. On the event loop. */
-    public CompletableFuture<Boolean> isSource(MemberRecord member) {
-        return ledgers.compare(member.id(), member.address(), false)
-                .thenApply(found -> found.phase() == SyncPhase.COMPLETE)
-                // This answer has no phase. A member that has collected more than this node has gone on writing.
-                .exceptionally(failure -> failure.getCause() instanceof LedgerComparison.OtherHorizon other
-                        && !tombstones.horizon().join(other.answer().horizon()).equals(tombstones.horizon()));
     }
 
     public PeerLedgers ledgers() {

@@ -80,6 +80,7 @@ public final class SyncProgress {
      * Creates the state.
      *
      * @param healing why the node is not ready if it takes the place of a damaged one
+     * @param damage why it is not ready if it starts with a damaged database
      * @param lostWrites whether the database has lost its last writes, for which the node waits as if it were told to
      */
     public SyncProgress(
@@ -89,6 +90,7 @@ public final class SyncProgress {
             InitialSync.Start start,
             Memory memory,
             Optional<String> healing,
+            Optional<String> damage,
             boolean lostWrites) {
         this.context = context;
         this.members = members;
@@ -103,6 +105,7 @@ public final class SyncProgress {
                 facts(Set.of(), Optional.empty()),
                 context.loop().now());
         machine.healing(healing);
+        machine.damaged(damage);
         this.phase = machine.phase();
         this.state = machine.state();
         states.tryEmitNext(state).orThrow();

@@ -12,6 +12,9 @@ import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.file.FileCheck;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -19,13 +22,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Takes the steps of a {@link Repair} while the node runs. An error is only a sign, since a statement or a failed read can cause it too, so
- * the file is checked. A node whose rows are damaged writes nothing more and is not ready. It answers with what it can read until a healthy
- * member has answered, and heals when it is opened again. Thread-safe.
+ * the file is checked. A node whose rows are damaged writes nothing more, sends no rows and is not ready. It answers with what it can
+ * read until a healthy member has answered, and heals when it is opened again. Thread-safe.
  */
 public final class DamageWatch implements AutoCloseable {
 
@@ -36,6 +40,7 @@ public final class DamageWatch implements AutoCloseable {
     private static final int TIME_SHARE = 100;
 
     private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration ASK_PAUSE = Duration.ofMillis(500);
 
     private final Database database;
     private final EventLoop loop;
@@ -65,6 +70,27 @@ public final class DamageWatch implements AutoCloseable {
         this.antiEntropy = antiEntropy;
         this.checks = context.host().newExecutor("check", 1, 1);
         this.stop = context.host().every("check", INTERVAL, this::checkIfRested);
+    }
+
+    /** Returns why a damaged node is not ready that waits for a member. */
+    public static String reason(Path file, String damage) {
+        return problem(file, damage) + "The node keeps its files until a healthy member answers. "
+                + Repair.adviceInCluster();
+    }
+
+    private static String problem(Path file, String damage) {
+        return "the database " + file + " is damaged (" + damage + "). ";
+    }
+
+    /** Takes over from {@link StartCheck#damage}, before anything is written or sent. */
+    public void foundAtStart(String damage) {
+        busy.set(true);
+        found(damage, true);
+    }
+
+    /** Completes when a healthy member has answered this damaged node. */
+    public Future<Void> healable() {
+        return healable;
     }
 
     public void start() {
@@ -131,7 +157,7 @@ public final class DamageWatch implements AutoCloseable {
                 loop.schedule(pause, () -> proceed(repair, false)); // the failed reads explain the sign
             }
             case REBUILD -> rebuild(repair, step.reason(), thorough, pause);
-            case REPLACE -> found(step.reason());
+            case AWAIT_MEMBER, REPLACE -> found(step.reason(), hasMembers());
         }
     }
 
@@ -176,16 +202,12 @@ public final class DamageWatch implements AutoCloseable {
         });
     }
 
-    private void found(String damage) {
+    private void found(String damage, boolean hasMembers) {
         damaged = true;
-        String problem = "the database " + database.file() + " is damaged (" + damage + "). ";
-        try {
-            FileMode.createPrivate(DamagedFiles.checkRequest(database.file()));
-        } catch (IOException e) {
-            incidents.report("check", "the next start may miss the damage, since it could not be recorded: " + e);
-        }
-        if (hasMembers()) {
-            show(problem + "The node keeps its files until a healthy member answers. " + Repair.adviceInCluster());
+        String problem = problem(database.file(), damage);
+        tellNextStart("");
+        if (hasMembers) {
+            show(reason(database.file(), damage));
             loop.execute(() -> askMember(problem, 0));
         } else {
             show(problem + "No other node is known to have its data, so stop this one. "
@@ -194,25 +216,45 @@ public final class DamageWatch implements AutoCloseable {
         database.endWrites(damage);
     }
 
-    /** Asks the members in turn until one has intact data. On the event loop. */
-    @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
+    private void tellNextStart(String answer) {
+        try {
+            Path request = DamagedFiles.checkRequest(database.file());
+            FileMode.createPrivate(request);
+            Files.writeString(request, answer, StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            incidents.report("check", "the next start may miss the damage, since it could not be recorded: " + e);
+        }
+    }
+
+    /** Asks the members in turn until one has intact data, without waiting for those that are silent. On the event loop. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the next turn follows a failure
     private void askMember(String problem, int turn) {
-        List<MemberRecord> present =
-                members.members().stream().filter(MemberRecord::isPresent).toList();
-        CompletableFuture<Boolean> answer = present.isEmpty()
-                ? CompletableFuture.completedFuture(false)
-                : antiEntropy.client().isSource(present.get(turn % present.size()));
-        answer.thenAccept(healthy -> {
-            if (healthy) {
-                show(problem
-                        + (willReopen
-                                ? "The node is opened again, and heals from its peers"
-                                : "Restart the application: the node then heals from its peers"));
-                healable.complete(null);
-            } else {
-                loop.schedule(RETRY, () -> askMember(problem, turn + 1));
-            }
-        });
+        if (healable.isDone()) {
+            return;
+        }
+        List<MemberRecord> present = members.members().stream()
+                .filter(MemberRecord::isPresentInThisRun)
+                .toList();
+        if (!present.isEmpty()) {
+            MemberRecord member = present.get(turn % present.size());
+            antiEntropy
+                    .client()
+                    .ledgers()
+                    .isSource(member)
+                    .thenAcceptAsync(
+                            healthy -> {
+                                if (healthy && !healable.isDone()) {
+                                    tellNextStart("the healthy member " + member.id() + " has answered");
+                                    show(problem
+                                            + (willReopen
+                                                    ? "The node is opened again, and heals from its peers"
+                                                    : "Restart the application: the node then heals from its peers"));
+                                    healable.complete(null);
+                                }
+                            },
+                            checks);
+        }
+        loop.schedule(ASK_PAUSE, () -> askMember(problem, turn + 1));
     }
 
     private void show(String problem) {

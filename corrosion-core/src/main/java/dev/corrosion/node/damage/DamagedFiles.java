@@ -70,6 +70,7 @@ record DamagedFiles(Path database, Path directory) {
         if (Files.exists(kept)) {
             FileMode.of(kept).grant(database);
         }
+        Files.deleteIfExists(checkRequest(database));
         publish(database);
     }
 
@@ -92,7 +93,7 @@ record DamagedFiles(Path database, Path directory) {
         Directories.flushAbove(database);
     }
 
-    /** Returns the file by which a running node asks the next start for a thorough check. */
+    /** Returns the file by which a running node asks the next start for a thorough check. It is empty until a healthy member has answered. */
     static Path checkRequest(Path database) {
         return with(database, ".check");
     }

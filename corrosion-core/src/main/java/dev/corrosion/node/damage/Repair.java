@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,9 @@ final class Repair {
         READ_AGAIN,
         /** Call {@link #rebuild}, and ask again. */
         REBUILD,
+        /** Serve the readable rows, and replace the file when a healthy member has answered. */
+        AWAIT_MEMBER,
+        /** The same if the file is open. Otherwise it must not be opened, and is replaced at once. */
         REPLACE
     }
 
@@ -60,10 +64,10 @@ final class Repair {
     /** Like {@link FileCheck#find}, but a fault counts as one of derived data only if no table has lost or regained rows. */
     static Optional<Finding> find(Connection connection, boolean thorough) throws SQLException {
         Optional<Finding> found = FileCheck.find(connection, thorough);
-        return found.filter(finding -> finding.isDamage() && finding.kind() != Kind.CONTENT)
+        return found.filter(finding -> finding.isDamage() && finding.isDerived())
                                 .isPresent()
                         && !RowCounts.matchClocks(connection)
-                ? found.map(finding -> Finding.ofContent(finding.text()))
+                ? found.map(finding -> Finding.ofRows(finding.text(), List.of(finding.text())))
                 : found;
     }
 
@@ -89,13 +93,13 @@ final class Repair {
             return new Step(Action.NONE, "");
         }
         // If the table may be the wrong one, a peer has the better copy.
-        boolean mayRebuild = found.kind() != Kind.CONTENT && !(found.kind() == Kind.UNDECIDED && members.exist());
+        boolean mayRebuild = found.isDerived() && !(found.kind() == Kind.UNDECIDED && members.exist());
         if (mayRebuild && rebuilds < MAX_REBUILDS) {
             derived = found;
             return new Step(Action.REBUILD, found.text());
         }
         if (found.isDamage()) {
-            return new Step(Action.REPLACE, found.text());
+            return new Step(found.kind() == Kind.CONTENT ? Action.REPLACE : Action.AWAIT_MEMBER, found.text());
         }
         warn("the indexes " + found.indexes() + " of the database " + file
                 + " are stale and cannot be rebuilt, so queries may miss rows. Drop or change them");
@@ -150,7 +154,7 @@ final class Repair {
 
     /** Returns the advice for a damaged node that finds no healthy member. A restore in its place would lose its later writes. */
     static String adviceInCluster() {
-        return "Start the members that are stopped. If all are lost or damaged, restart them with their files and add a node, either"
+        return "Start the members that are stopped. If all are lost or damaged, keep them running with their files and add a node, either"
                 + " from the newest backup ('corrosion restore BACKUP --directory NEW_DIRECTORY') or empty. The damaged"
                 + " nodes then add all the rows that they can read";
     }

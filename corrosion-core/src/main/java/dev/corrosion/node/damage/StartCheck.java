@@ -56,6 +56,12 @@ public final class StartCheck {
 
     private boolean lostWrites;
 
+    /** Whether there is a WAL that may be another file's. Opening the database would move its pages into this one. */
+    private boolean doubtfulWal;
+
+    /** What is wrong with the files that are in place. */
+    private @Nullable String damage;
+
     private StartCheck(Path file, Incidents incidents) {
         this.file = file;
         this.incidents = incidents;
@@ -82,11 +88,48 @@ public final class StartCheck {
             DamagedFiles.finishSettingAside(file);
             StartCheck check = new StartCheck(file, host.incidents());
             check.repair(expectsPeers, host);
-            Files.deleteIfExists(DamagedFiles.checkRequest(file));
             return check;
         } catch (IOException e) {
-            throw new CorrosionException(
-                    "cannot check the database " + file + ", or set its damaged files aside: " + e, e);
+            throw failure(file, e);
+        }
+    }
+
+    private static CorrosionException failure(Path file, IOException e) {
+        return new CorrosionException(
+                "cannot check the database " + file + ", or set its damaged files aside: " + e, e);
+    }
+
+    /** Returns the damage with which the node has to start, since no healthy member has answered yet. */
+    public Optional<String> damage() {
+        return Optional.ofNullable(damage);
+    }
+
+    /** Closes the node that has {@link #damage}. Meanwhile a reader keeps SQLite from moving the writes of the start into the file. */
+    public void closeUnchanged(Runnable close) {
+        boolean closed = false;
+        try (Connection reader = FileCheck.openUnchanged(file)) {
+            PlainSql.number(reader, "PRAGMA schema_version");
+            close.run();
+            closed = true;
+        } catch (SQLException e) {
+            if (!closed) {
+                close.run(); // those writes harm no row
+            }
+        }
+    }
+
+    /**
+     * Gives up the closed database that has {@link #damage}.
+     *
+     * @param met the members that the node has met with it, if it has run
+     */
+    @SuppressWarnings("try") // the lock is only held
+    public void replace(List<MemberRecord> met) {
+        try (DatabaseLock lock = DatabaseLock.take(file)) {
+            members = met.isEmpty() ? members : met;
+            setAside();
+        } catch (IOException e) {
+            throw failure(file, e);
         }
     }
 
@@ -124,12 +167,19 @@ public final class StartCheck {
                     reportLoss(); // while the WAL is unchanged
                     rebuild(repair, step.reason());
                 }
-                case REPLACE -> {
-                    replace(step.reason(), expectsPeers);
+                case AWAIT_MEMBER, REPLACE -> {
+                    damage = step.reason();
+                    requireMembers(expectsPeers);
+                    if (step.action() == Repair.Action.REPLACE
+                            || doubtfulWal
+                            || size(DamagedFiles.checkRequest(file)) > 0) {
+                        setAside();
+                    }
                     return;
                 }
                 case NONE -> {
                     reportLoss();
+                    Files.deleteIfExists(DamagedFiles.checkRequest(file));
                     return;
                 }
             }
@@ -179,6 +229,7 @@ public final class StartCheck {
                 return Optional.of(Finding.ofContent(
                         age == WalAge.OLDER ? "its WAL is older than it is" : "it is older than its WAL"));
             }
+            doubtfulWal = hasWal && !(age == WalAge.NEWER && run != null && run.isOf(connection));
             // A crash alone damages nothing, so it is a reason for the thorough check only where that is cheap.
             long bytes =
                     PlainSql.number(connection, "PRAGMA page_count") * PlainSql.number(connection, "PRAGMA page_size");
@@ -197,11 +248,11 @@ public final class StartCheck {
             }
             try {
                 lost = run.lostBy(connection);
-            } catch (SQLException e) {
+            } catch (SQLException | RuntimeException e) {
                 if (found.isEmpty()) {
                     throw e;
                 }
-                return found; // the query needs an index that has to be rebuilt first
+                return found; // the query has met the damage
             }
             if (lost == 0 || run.closed()) {
                 return found;
@@ -255,7 +306,7 @@ public final class StartCheck {
                         + ", so the writes that only this node had are gone");
     }
 
-    private void replace(String damage, boolean expectsPeers) throws IOException {
+    private void requireMembers(boolean expectsPeers) throws IOException {
         members = readMembers();
         if (!hasHadMembers(members, expectsPeers)) {
             throw OpeningException.damaged(
@@ -264,7 +315,11 @@ public final class StartCheck {
                             + "), and no other node is known to have its data. "
                             + (size(file) > 0 && walBytes() > 0 ? OldWal.advice(file) : "") + Repair.adviceAlone(file));
         }
+    }
+
+    private void setAside() throws IOException {
         DamagedFiles.setAside(file, "the database was damaged (" + damage + ")");
+        damage = null;
     }
 
     private boolean hasHadMembers(@Nullable List<MemberRecord> members, boolean expectsPeers) throws IOException {
@@ -297,7 +352,7 @@ public final class StartCheck {
 
     /** Returns the members that a database knew which has been set aside now. */
     public List<MemberRecord> members() {
-        return Objects.requireNonNullElse(members, List.of());
+        return members == null || damage != null ? List.of() : members;
     }
 
     /** Returns whether the database is intact, but has lost its last writes. */

@@ -229,7 +229,7 @@ public final class SeedResolver implements AutoCloseable {
     }
 
     private List<InetSocketAddress> lookUp() {
-        Set<InetSocketAddress> addresses = new LinkedHashSet<>(registry == null ? List.of() : registry.addresses());
+        Set<InetSocketAddress> addresses = new LinkedHashSet<>(registry == null ? List.of() : registry.lookUp());
         List<String> unknown = new ArrayList<>();
         for (HostAndPort seed : seeds) {
             try {

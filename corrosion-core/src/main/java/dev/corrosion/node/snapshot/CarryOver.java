@@ -75,8 +75,9 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
             // Write rules would refuse the whole version for one row of a table that this node may not write.
             boolean allAuthors = context.options().writeRules().isEmpty();
             ActorId owner = rows.owner();
+            ActorId previous = rows.previousOwner();
             rows.forEachKey(
-                    (actor, version) -> (allAuthors || actor.equals(owner))
+                    (actor, version) -> (allAuthors || actor.equals(owner) || actor.equals(previous))
                             && !there.of(actor).contains(version),
                     transfer::carry);
             leftOut.keep(saved);

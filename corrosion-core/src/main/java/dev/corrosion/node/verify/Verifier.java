@@ -105,6 +105,9 @@ public final class Verifier {
 
     /** Compares with a peer now; fails if a verification is already running, or with the cause of its interruption. */
     public CompletableFuture<List<NodeStatus.Verification>> verify(MemberRecord peer) {
+        if (parts.context().database().isDamaged()) {
+            return CompletableFuture.failedFuture(new CancellationException("the database of this node is damaged"));
+        }
         if (!running.compareAndSet(false, true)) {
             return CompletableFuture.failedFuture(new CancellationException("a verification is running already"));
         }

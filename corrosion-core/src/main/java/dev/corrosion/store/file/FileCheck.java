@@ -140,7 +140,8 @@ public final class FileCheck {
         } catch (SQLException e) {
             List<String> lines = faults(report);
             if (SqlErrors.isDamaged(e) || (SqlErrors.isCausedByRow(e) && !lines.isEmpty())) {
-                return Optional.of(Finding.ofContent(lines.isEmpty() ? SqlErrors.reason(e) : lines.get(0)));
+                return Optional.of(
+                        lines.isEmpty() ? Finding.ofContent(SqlErrors.reason(e)) : Finding.ofRows(lines.get(0), lines));
             }
             throw e;
         }

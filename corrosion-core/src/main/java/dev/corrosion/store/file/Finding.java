@@ -31,18 +31,29 @@ public record Finding(Kind kind, String text, Set<String> indexes) {
         DERIVED_PAGES,
         /** An index differs from its table, and nothing tells which of them is right. */
         UNDECIDED,
-        /** Rows or the schema are damaged or missing. */
+        /** Rows are damaged or missing, and a write to other tables does not harm the rest. */
+        ROWS,
+        /** The file as a whole is damaged or missing, so that any write may destroy rows. */
         CONTENT
     }
 
     private static final Pattern TREE = Pattern.compile("^Tree (\\d+) page");
     private static final Pattern PAGE = Pattern.compile("^(?:Multiple uses|Fragmentation).* page (\\d+)$");
 
+    /** With these faults, SQLite may write to a page that has rows of another table. */
+    private static final Pattern SHARED_PAGE = Pattern.compile("2nd reference|invalid page number|^Freelist: ");
+
+    /** Returns a finding that no rebuild mends. */
+    public static Finding ofRows(String text, List<String> report) {
+        return new Finding(
+                report.stream().anyMatch(SHARED_PAGE.asPredicate()) ? Kind.CONTENT : Kind.ROWS, text, Set.of());
+    }
+
     public static Finding ofContent(String text) {
         return new Finding(Kind.CONTENT, text, Set.of());
     }
 
-    /** Classifies a report. A line of an unknown form counts as damage of the content. */
+    /** Classifies a report. A line of an unknown form counts as damage of rows. */
     static Finding of(Connection connection, List<String> lines) throws SQLException {
         Map<String, String> byRoot = new HashMap<>();
         PlainSql.forEach(
@@ -61,7 +72,7 @@ public record Finding(Kind kind, String text, Set<String> indexes) {
             if (mismatch.isPresent()) {
                 differing.add(mismatch.get());
             } else if (line.contains("2nd reference")) {
-                return ofContent(line); // the page may belong to a table too
+                return ofRows(line, lines); // the page may belong to a table too
             } else if (tree.find() && byRoot.containsKey(tree.group(1))) {
                 broken.add(byRoot.get(tree.group(1)));
             } else if (page.find()) {
@@ -71,14 +82,14 @@ public record Finding(Kind kind, String text, Set<String> indexes) {
             } else if (line.endsWith("never used")) {
                 unused = true;
             } else {
-                return ofContent(line);
+                return ofRows(line, lines);
             }
         }
         if (!pages.isEmpty()) {
             List<String> owners = PlainSql.texts(
                     connection, "SELECT name FROM dbstat WHERE pageno IN (" + String.join(",", pages) + ")");
             if (owners.size() != pages.size()) {
-                return ofContent(lines.get(0));
+                return ofRows(lines.get(0), lines);
             }
             broken.addAll(owners);
         }
@@ -86,7 +97,7 @@ public record Finding(Kind kind, String text, Set<String> indexes) {
         indexes.addAll(broken);
         // A new index would take its pages from the damaged list of free pages.
         if (!byRoot.values().containsAll(indexes) || (freeList && !indexes.isEmpty())) {
-            return ofContent(lines.get(0));
+            return ofRows(lines.get(0), lines);
         }
         differing.removeAll(broken);
         Indexes.computed(connection).forEach(differing::remove);
@@ -107,6 +118,11 @@ public record Finding(Kind kind, String text, Set<String> indexes) {
                                 && lines.contains("wrong # of entries in index " + index))
                 ? Kind.INDEX_SIZE
                 : Kind.UNDECIDED;
+    }
+
+    /** Returns whether the rows may be intact. */
+    public boolean isDerived() {
+        return kind != Kind.ROWS && kind != Kind.CONTENT;
     }
 
     /** Returns whether bytes of the file are wrong. */

@@ -2,6 +2,7 @@ package dev.corrosion.discovery.registration;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
@@ -93,7 +94,15 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         this.nodeShortId = corrosion instanceof CorrosionClient client
                 ? new ActorId(client.id()).shortId()
                 : corrosion.actorId().shortId();
-        rows.deleteOutdatedRows();
+        try {
+            rows.deleteOutdatedRows();
+        } catch (CorrosionException e) {
+            if (corrosion.syncState().isReady()) {
+                throw e;
+            }
+            // The application must start in order to show that its node is damaged. The reconciler tries again.
+            log.debug("Failed to delete the rows of an earlier run", e);
+        }
         open();
     }
 

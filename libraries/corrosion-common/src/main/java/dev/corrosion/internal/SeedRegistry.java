@@ -16,6 +16,11 @@ public interface SeedRegistry extends AutoCloseable {
     /** Returns the addresses of the other nodes. May block. */
     List<InetSocketAddress> addresses();
 
+    /** Like {@link #addresses}, but also answers while the node is being opened, when a damaged one looks for a member. May block. */
+    default List<InetSocketAddress> lookUp() {
+        return addresses();
+    }
+
     /**
      * Returns whether it lists the holders of a named database. Such a node belongs to a cluster even while it is the only one, and
      * treats the addresses like those of configured seed nodes. {@link #addresses} then does not block.

@@ -195,7 +195,10 @@ final class Holders implements SeedRegistry {
                     publish(running, OtherHolders.POSSIBLE);
                 })
                 .retryWhen(database.forEver());
-        return announce(hasData, List.of()).then(Mono.fromRunnable(() -> subscriptions.add(updates.subscribe())));
+        return announce(hasData, List.of())
+                // The updates try again, so a damaged global database does not keep an intact one from being read.
+                .onErrorComplete(e -> hasData && global.syncState().refused())
+                .then(Mono.fromRunnable(() -> subscriptions.add(updates.subscribe())));
     }
 
     private Mono<Void> update(Corrosion followed, Map<String, Member> now) {
@@ -205,7 +208,7 @@ final class Holders implements SeedRegistry {
         List<Entry> all = all();
         List<Entry> holding = all.stream().filter(e -> isOther(e) && counts(e)).toList();
         OtherHolders known = cluster.phase() == SyncState.Phase.CURRENT ? OtherHolders.NONE : OtherHolders.NONE_KNOWN;
-        publish(addresses(all), cluster.isCurrent() && holding.isEmpty() ? known : OtherHolders.POSSIBLE);
+        publish(addresses(all, now), cluster.isCurrent() && holding.isEmpty() ? known : OtherHolders.POSSIBLE);
         SyncState state = followed.syncState();
         report(state, holding);
         noteCaughtUp(followed, state, holding);
@@ -265,7 +268,7 @@ final class Holders implements SeedRegistry {
         return obsolete;
     }
 
-    private List<InetSocketAddress> addresses(List<Entry> all) {
+    private static List<InetSocketAddress> addresses(List<Entry> all, Map<String, Member> members) {
         return all.stream()
                 .filter(entry -> isRunning(entry, members)
                         && LITERAL.matcher(entry.host()).matches())
@@ -394,6 +397,11 @@ final class Holders implements SeedRegistry {
     @Override
     public List<InetSocketAddress> addresses() {
         return running;
+    }
+
+    @Override
+    public List<InetSocketAddress> lookUp() {
+        return node == null ? addresses(all(), byId(global.status().members())) : running;
     }
 
     @Override

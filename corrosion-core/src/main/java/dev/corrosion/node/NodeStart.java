@@ -1,0 +1,137 @@
+package dev.corrosion.node;
+
+import dev.corrosion.CorrosionException;
+import dev.corrosion.CorrosionOptions;
+import dev.corrosion.crdt.replica.Replica;
+import dev.corrosion.internal.Errors;
+import dev.corrosion.internal.OpeningException;
+import dev.corrosion.internal.SeedRegistry;
+import dev.corrosion.node.damage.StartCheck;
+import dev.corrosion.node.members.SeedResolver;
+import dev.corrosion.node.runtime.ClusterBinding;
+import dev.corrosion.node.runtime.EventLoop;
+import dev.corrosion.node.runtime.Futures;
+import dev.corrosion.node.runtime.Host;
+import dev.corrosion.node.runtime.MeteredTransport;
+import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.node.runtime.NodeCounters;
+import dev.corrosion.node.snapshot.SnapshotPolicy;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.store.Database;
+import dev.corrosion.subscription.Subscriptions;
+import dev.corrosion.transport.Transport;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks the files of a node, and opens it. */
+final class NodeStart {
+
+    private static final Logger log = LoggerFactory.getLogger(NodeStart.class);
+
+    /** How long the start of a damaged node waits for a healthy member. After a later answer, the node must be reopened. */
+    private static final Duration MEMBER_PATIENCE = Duration.ofSeconds(10);
+
+    private final CorrosionOptions options;
+    private final SnapshotPolicy policy;
+    private final Host host;
+    private final ClusterBinding binding;
+    private final SeedResolver seeds;
+    private final StartCheck check;
+
+    NodeStart(CorrosionOptions options, SnapshotPolicy policy, Host host, @Nullable SeedRegistry registry) {
+        this.options = options;
+        this.policy = policy;
+        this.host = host;
+        this.binding = ClusterBinding.of(options, () -> ClusterTransport.seeds(options));
+        this.seeds = new SeedResolver(options.cluster().bootstrap(), registry, host.newExecutor("seeds", 1, 1));
+        this.check = StartCheck.run(
+                options.database(),
+                registry != null || !options.cluster().bootstrap().isEmpty(),
+                host);
+    }
+
+    /** A node with damaged rows starts like one that has found them while it ran, and is reopened here if a member answers soon. */
+    CorrosionNode run() {
+        if (check.damage().isEmpty()) {
+            return open();
+        }
+        CorrosionNode damaged;
+        try {
+            damaged = open();
+        } catch (RuntimeException e) {
+            if (e instanceof OpeningException || Errors.hasCause(e, IOException.class::isInstance)) {
+                throw e; // an empty database would not help, as with a port that is taken
+            }
+            log.warn("The damaged database {} cannot be used, and is set aside: {}", options.database(), e.toString());
+            check.replace(List.of());
+            return open();
+        }
+        Future<Void> answer = damaged.healable();
+        host.await(answer, MEMBER_PATIENCE);
+        if (!answer.isDone()) {
+            return damaged;
+        }
+        List<MemberRecord> met = damaged.membership().members();
+        damaged.leaveCluster();
+        check.closeUnchanged(damaged::releaseExceptSeeds);
+        check.replace(met);
+        return open();
+    }
+
+    /** Opens the database, then the transport, then all other components. Closes what is open if one of them fails. */
+    private CorrosionNode open() {
+        Replica replica = new Replica(host::newActorId, options.keepIdentity());
+        Database database = host.openDatabase(options, replica);
+        try {
+            StartupState state = Futures.join(database.writeInternal(connection ->
+                    StartupState.load(connection, replica, options, host.clock(), seeds.listsHolders(), check)));
+            if (state.damage().isPresent() && (state.joining() || state.healing())) {
+                throw new CorrosionException("its first copy is incomplete");
+            }
+            Transport transport =
+                    host.openTransport(options, binding, replica.own().id());
+            try {
+                EventLoop loop = host.newLoop(transport);
+                NodeCounters counters = new NodeCounters(loop::now);
+                NodeContext context = new NodeContext(
+                        options,
+                        new AtomicReference<>(options.schema()),
+                        host,
+                        host.clock().instant(),
+                        loop,
+                        database,
+                        replica,
+                        state.ledger(),
+                        new MeteredTransport(transport, counters),
+                        counters);
+                return start(context, state);
+            } catch (Throwable e) {
+                transport.close();
+                throw e;
+            }
+        } catch (Throwable e) { // an Error, too, must not leave the file locked
+            database.close();
+            throw e;
+        }
+    }
+
+    private CorrosionNode start(NodeContext context, StartupState state) {
+        Subscriptions subscriptions = NodeSubscriptions.open(context);
+        try {
+            CorrosionNode node = new CorrosionNode(context, seeds, subscriptions, state, policy);
+            node.start(state);
+            // Until this node is a member in SQL, the views would take its instances for those of an unknown node.
+            context.host().await(node.membership().started(), Duration.ofSeconds(5));
+            return node;
+        } catch (Throwable e) {
+            subscriptions.close(); // their journal is a separate file
+            throw e;
+        }
+    }
+}
