@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -37,20 +38,20 @@ public final class Topology {
      * members of the largest one, so that a new node needs no bridges of its own while it looks for its region.
      */
     public Topology of(Collection<BroadcastPeer> places) {
-        Map<String, List<BroadcastPeer>> byRegion = new TreeMap<>();
+        Map<String, List<BroadcastPeer>> byRegion = new HashMap<>();
         for (BroadcastPeer place : places) {
             byRegion.computeIfAbsent(place.region(), name -> new ArrayList<>()).add(place);
         }
         List<BroadcastPeer> unlabelled = byRegion.size() > 1 ? byRegion.remove("") : null;
         if (unlabelled != null) {
-            Collections.max(byRegion.values(), Comparator.comparingInt(List::size))
+            Collections.max(new TreeMap<>(byRegion).values(), Comparator.comparingInt(List::size))
                     .addAll(unlabelled);
         }
         SortedMap<String, Region> next = new TreeMap<>();
         byRegion.forEach((name, members) -> {
-            Region region = new Region(name, members);
+            members.sort(Comparator.comparing(BroadcastPeer::id));
             Region before = regions.get(name);
-            next.put(name, region.equals(before) ? before : region);
+            next.put(name, before != null && before.members().equals(members) ? before : new Region(name, members));
         });
         return new Topology(options, next);
     }

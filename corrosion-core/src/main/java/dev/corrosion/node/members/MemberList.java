@@ -11,10 +11,13 @@ import dev.corrosion.protocol.membership.SwimPacket;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +26,12 @@ final class MemberList {
 
     private record Entry(MemberRecord record, Member member) {}
 
-    private final Map<ActorId, Entry> entries = new ConcurrentSkipListMap<>();
+    private final Map<ActorId, Entry> entries = new ConcurrentHashMap<>();
+
+    /** The entries in the order of their IDs. Each change publishes all members, and arrays are the quickest to copy. */
+    private final List<MemberRecord> records = new ArrayList<>();
+
+    private final List<Member> members = new ArrayList<>();
 
     @Nullable MemberRecord find(ActorId id) {
         Entry known = entries.get(id);
@@ -31,23 +39,41 @@ final class MemberList {
     }
 
     void put(MemberRecord member, @Nullable String software) {
-        entries.put(member.id(), new Entry(member, member.toMember(software)));
+        Entry entry = new Entry(member, member.toMember(software));
+        entries.put(member.id(), entry);
+        int index = indexOf(member);
+        if (index < 0) {
+            records.add(-index - 1, member);
+            members.add(-index - 1, entry.member());
+        } else {
+            records.set(index, member);
+            members.set(index, entry.member());
+        }
     }
 
     void remove(ActorId id) {
-        entries.remove(id);
+        Entry removed = entries.remove(id);
+        if (removed != null) {
+            int index = indexOf(removed.record());
+            records.remove(index);
+            members.remove(index);
+        }
+    }
+
+    private int indexOf(MemberRecord member) {
+        return Collections.binarySearch(records, member, Comparator.comparing(MemberRecord::id));
     }
 
     List<MemberRecord> records() {
-        return entries.values().stream().map(Entry::record).toList();
+        return List.copyOf(records);
     }
 
     List<Member> members() {
-        return entries.values().stream().map(Entry::member).toList();
+        return List.copyOf(members);
     }
 
     boolean isPresentAt(InetSocketAddress address) {
-        return records().stream()
+        return records.stream()
                 .anyMatch(member -> member.isPresent() && member.address().equals(address));
     }
 
