@@ -39,6 +39,9 @@ public final class Broadcast {
 
     private static final long FAR_RETRY_NANOS = Duration.ofMillis(500).toNanos();
 
+    /** By then, a version has reached most of the world. Earlier announcements to other regions would compete with it for CPU. */
+    private static final Duration FAR_DIGEST_DELAY = Duration.ofMillis(120);
+
     /** Heads that wait to be forwarded; further ones are left to anti-entropy. */
     private static final int MAX_HEADS = 256;
 
@@ -56,6 +59,7 @@ public final class Broadcast {
     private final SendQueues outbox;
     private final Map<VersionId, Long> heads = new LinkedHashMap<>();
     private final DigestSender digests;
+    private final DigestSender farDigests;
     private List<BroadcastEffect> effects = new ArrayList<>();
     private Routes routes;
     private long headsAt = MissingVersions.NEVER;
@@ -70,7 +74,8 @@ public final class Broadcast {
         this.holdings = holdings;
         this.recent = new RecentVersions(options.recentVersions(), options.recentBytes());
         this.outbox = new SendQueues(options);
-        this.digests = new DigestSender(options);
+        this.digests = new DigestSender(options.digestDelay());
+        this.farDigests = new DigestSender(FAR_DIGEST_DELAY);
         this.routes = Topology.empty(options).routesOf(self);
     }
 
@@ -226,12 +231,17 @@ public final class Broadcast {
     private void tell(VersionId id, List<BroadcastPeer> targets, long now) {
         for (BroadcastPeer peer : routes.announced()) {
             if (!targets.contains(peer)) {
-                digests.add(peer.address(), id, now);
+                digestsFor(peer.id()).add(peer.address(), id, now);
             }
         }
     }
 
+    private DigestSender digestsFor(ActorId peer) {
+        return routes.isNear(peer) ? digests : farDigests;
+    }
+
     private void announced(BroadcastEvent.Received received, Have have, long now) {
+        digestsFor(received.from()).knownBy(received.address(), have.versions());
         boolean near = routes.isNear(received.from());
         for (VersionId id : have.versions()) {
             if (id.actor().equals(self) || isKnown(id)) {
@@ -250,6 +260,7 @@ public final class Broadcast {
             armed = MissingVersions.NEVER;
         }
         digests.tell(outbox, now);
+        farDigests.tell(outbox, now);
         missing.ask(outbox, now);
         if (now >= headsAt) {
             passOnHeads(now);
@@ -276,7 +287,8 @@ public final class Broadcast {
     }
 
     private void arm(long now) {
-        long wake = Math.min(Math.min(digests.wake(), headsAt), Math.min(missing.wake(), outbox.wake()));
+        long digestsAt = Math.min(digests.wake(), farDigests.wake());
+        long wake = Math.min(Math.min(digestsAt, headsAt), Math.min(missing.wake(), outbox.wake()));
         if (wake < armed) {
             armed = wake;
             effects.add(new StartTimer(Duration.ofNanos(Math.max(0, wake - now))));

@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * @param directMembers cluster size up to which the origin sends to everybody
  * @param bridges most links between two regions
- * @param digestDelay delay after new versions until neighbours are informed
+ * @param digestDelay delay after new versions until neighbours in the region are informed
  * @param patience time for an announced version to arrive before it is requested, within the region
  * @param farPatience the same for versions announced by another region
  * @param bytesPerSecond limit of the changes sent by this node
@@ -37,7 +37,7 @@ public record BroadcastOptions(
             2,
             Duration.ofMillis(20),
             Duration.ofMillis(10),
-            Duration.ofMillis(100),
+            Duration.ofMillis(30),
             64L << 20,
             16L << 20,
             1L << 20,

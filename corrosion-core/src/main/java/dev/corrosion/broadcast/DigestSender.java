@@ -3,28 +3,38 @@ package dev.corrosion.broadcast;
 import dev.corrosion.protocol.broadcast.Have;
 import dev.corrosion.protocol.broadcast.VersionId;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Announces new versions to a few neighbours after a short delay. Nothing is sent when nothing is new. */
 final class DigestSender {
 
     private final long delay;
-    private final Map<InetSocketAddress, List<VersionId>> waiting = new LinkedHashMap<>();
+    private final Map<InetSocketAddress, Set<VersionId>> waiting = new LinkedHashMap<>();
     private long due = MissingVersions.NEVER;
 
-    DigestSender(BroadcastOptions options) {
-        this.delay = options.digestDelay().toNanos();
+    DigestSender(Duration delay) {
+        this.delay = delay.toNanos();
     }
 
     /** Adds a version. Beyond the limit of a digest, versions are left to anti-entropy. */
     void add(InetSocketAddress to, VersionId id, long now) {
-        List<VersionId> digest = waiting.computeIfAbsent(to, peer -> new ArrayList<>());
+        Set<VersionId> digest = waiting.computeIfAbsent(to, peer -> new LinkedHashSet<>());
         if (digest.size() < Have.MAX_VERSIONS) {
             digest.add(id);
             due = Math.min(due, now + delay);
+        }
+    }
+
+    /** Leaves out the versions that a peer has announced itself, so that only one end of a link announces each. */
+    void knownBy(InetSocketAddress peer, List<VersionId> versions) {
+        Set<VersionId> digest = waiting.get(peer);
+        if (digest != null) {
+            versions.forEach(digest::remove);
         }
     }
 

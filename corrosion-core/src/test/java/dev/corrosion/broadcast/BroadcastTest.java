@@ -168,6 +168,18 @@ class BroadcastTest {
     }
 
     @Test
+    void announcesNothingToPeersThatHaveAnnouncedTheVersionFirst() {
+        view(LARGE);
+        sends(received(1, new Changes(List.of(part(1, 1, 10)))));
+        Have have = new Have(List.of(new VersionId(actor(1), 1)));
+        routes(LARGE).announced().forEach(peer -> sends(new Received(peer.id(), peer.address(), have)));
+
+        now += Duration.ofSeconds(1).toNanos();
+
+        assertThat(sends(new Tick())).isEmpty();
+    }
+
+    @Test
     void announcesVersionOnce() {
         view(LARGE);
         broadcast.on(received(1, new Changes(List.of(part(1, 1, 10)))), now);
