@@ -4,8 +4,9 @@ import dev.corrosion.MembershipOptions;
 import java.time.Duration;
 
 /**
- * The one measure by which a node becomes more patient. It stands for the local health multiplier of Lifeguard, but follows how late the
- * timers of this node fire. Failed probes do not count: they would slow the node down when many members die.
+ * The one measure by which a node becomes more patient: the local health multiplier of Lifeguard. Late timers show a shortage of CPU, and
+ * false suspicions show a congested network, which more probes and rumors would keep congested. Failed probes do not count: they would slow
+ * the node down when many members die.
  */
 final class LocalHealth {
 
@@ -22,6 +23,11 @@ final class LocalHealth {
     private final long maxDelay;
     private long meanDelay;
     private long peakDelay;
+    private boolean falseSuspicion;
+    private boolean answered;
+
+    /** Grows from 0, so that the first bad period has no effect: all members are accused once when a partition heals. */
+    private long backOff;
 
     LocalHealth(Lifeguard lifeguard, MembershipOptions options) {
         this.slack = Math.max(TIMER_RESOLUTION, options.probeSlack().toNanos());
@@ -35,14 +41,40 @@ final class LocalHealth {
         peakDelay = Math.max(delay, peakDelay - peakDelay / PEAK_DECAY);
     }
 
-    /** Returns 1, plus the number of times that the mean delay uses up the slack of a probe. */
-    double multiplier() {
-        return 1 + (double) meanDelay / slack;
+    /** Records that this node has been accused, or that a member which it has accused is alive. */
+    void falseSuspicion() {
+        falseSuspicion = true;
     }
 
-    /** Returns whether the delays of this node alone use up the slack of a probe. */
+    /** Records that a probe has been answered in time. */
+    void answered() {
+        answered = true;
+    }
+
+    /** Judges the network by the period that has ended, and returns whether it is in doubt. */
+    boolean endPeriod() {
+        if (answered) {
+            backOff /= 2;
+        } else if (falseSuspicion) {
+            backOff = Math.min(Math.max(1, 2 * backOff), 1 + maxDelay / slack);
+        }
+        answered = false;
+        falseSuspicion = false;
+        return backOff > 0;
+    }
+
+    /** Returns the factor by which a congested network slows this node down, at least 1. */
+    long congestion() {
+        return Math.max(1, backOff);
+    }
+
+    /** Returns 1 plus the number of times that the mean delay uses up the slack of a probe, or the congestion if that is more. */
+    double multiplier() {
+        return Math.max(1 + (double) meanDelay / slack, congestion());
+    }
+
     boolean isPoor() {
-        return meanDelay >= slack;
+        return multiplier() >= 2;
     }
 
     long stretch(long nanos) {

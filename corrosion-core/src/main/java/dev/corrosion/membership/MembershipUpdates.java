@@ -258,6 +258,9 @@ final class MembershipUpdates {
         MemberRecord before = known == null ? null : suspicions.shown(known);
         if (lifeguard.isOn() && before != null && before.state() != Member.State.ALIVE && isRefutation(before, after)) {
             suspicions.refuted(after.id(), now);
+            if (suspicions.isAccusedBy(after.id(), self.id())) {
+                health.falseSuspicion();
+            }
         }
         suspicions.close(after.id());
         members.put(after, since);

@@ -38,6 +38,7 @@ final class Prober {
     private static final class Probe {
         private final long number;
         private final MemberRecord target;
+        private final long began;
         private final Set<ActorId> helpers = new HashSet<>();
         private final Set<ActorId> nacks = new LinkedHashSet<>();
         private int attempts;
@@ -49,9 +50,10 @@ final class Prober {
 
         private long due;
 
-        Probe(long number, MemberRecord target) {
+        Probe(long number, MemberRecord target, long began) {
             this.number = number;
             this.target = target;
+            this.began = began;
         }
     }
 
@@ -102,6 +104,9 @@ final class Prober {
 
     void periodDue(long now) {
         health.late(now - periodEnd);
+        if (health.endPeriod()) { // perhaps only the path to the successor is broken
+            neighbours.choose(1, true).forEach(neighbour -> probe(neighbour, now));
+        }
         startPeriod(period(), now);
         probe(neighbours.successor(suspicions::isConfirmed), now);
         probeIfSilent(neighbours.predecessor(), now);
@@ -143,8 +148,12 @@ final class Prober {
     }
 
     void probe(@Nullable MemberRecord target, long now) {
-        if (target != null && !isCovered(target.id()) && probes.size() < MAX_PROBES) {
-            Probe probe = new Probe(++numbers, target);
+        // Any member but a neighbour needs a handshake, which a congested network cannot afford.
+        if (target != null
+                && !isCovered(target.id())
+                && probes.size() < MAX_PROBES
+                && (health.congestion() == 1 || neighbours.contains(target.id()))) {
+            Probe probe = new Probe(++numbers, target, now);
             probes.put(target.id(), probe);
             attempt(probe, now);
         }
@@ -186,15 +195,18 @@ final class Prober {
         }
         int count = probe.attempts == 2 ? few : Math.max(few, Neighbours.ON_RINGS);
         // Other helpers need a handshake, which is too much work while many probes fail.
-        return probe.attempts > 2 && suspicions.suspects().isEmpty() && !health.isPoor()
+        return probe.attempts > 2
+                        && suspicions.suspects().stream().noneMatch(suspicions::isConfirmed)
+                        && !health.isPoor()
                 ? neighbours.except(probe.target.id(), count)
                 : neighbours.sharedWith(probe.target.id(), count);
     }
 
     private long attemptNanos(MemberRecord member) {
-        // A measured round trip already includes the delays of this node.
+        // A measured round trip already includes the delays of this node, but lags behind a growing queue.
         return Math.max(
-                health.stretch(config.attemptNanos(0)), config.attemptNanos(roundTrips.nanosTo(member.address())));
+                health.stretch(config.attemptNanos(0)),
+                health.congestion() * config.attemptNanos(roundTrips.nanosTo(member.address())));
     }
 
     private void await(Probe probe, long nanos, long now) {
@@ -246,10 +258,13 @@ final class Prober {
         }
     }
 
-    void answered(Ack ack) {
+    void answered(Ack ack, long now) {
         Probe probe = find(ack.subject(), ack.probe());
         if (probe != null) {
             probes.remove(ack.subject());
+            if (now - probe.began <= config.options().maxProbeTimeout().toNanos()) {
+                health.answered();
+            }
             outbox.add(new SwimEffect.CancelTimer(timer(probe)));
         }
     }

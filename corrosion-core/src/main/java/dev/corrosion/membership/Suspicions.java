@@ -78,6 +78,11 @@ final class Suspicions {
         return open != null && open.confirmed;
     }
 
+    boolean isAccusedBy(ActorId member, ActorId accuser) {
+        Case open = cases.get(member);
+        return open != null && open.accusers.contains(accuser);
+    }
+
     int accusers(ActorId member) {
         Case open = cases.get(member);
         return open == null ? 0 : open.accusers.size();

@@ -63,7 +63,7 @@ public final class Swim {
         members = new MemberTable(random);
         neighbours = new Neighbours(record.id(), members, random);
         outbox = new EffectCollector(config, self, members, neighbours, health);
-        refutation = new Refutation(config, self, outbox);
+        refutation = new Refutation(config, self, health, outbox);
         news = new MembershipUpdates(config, lifeguard, self, members, suspicions, refutation, health, outbox);
         probing = new Prober(config, members, neighbours, suspicions, news, health, roundTrips, outbox, firstNumber);
         relays = new IndirectPings(config, members, roundTrips, outbox, firstNumber);
@@ -145,7 +145,7 @@ public final class Swim {
         return neighbours.all();
     }
 
-    /** Returns the factor by which this node slows down while it is short of processor time, at least 1. */
+    /** Returns the factor by which this node slows down while it is short of processor time or bandwidth, at least 1. */
     public double healthMultiplier() {
         return health.multiplier();
     }
@@ -180,7 +180,7 @@ public final class Swim {
                 outbox.send(from, new Ack(ping.probe(), self.id()));
             }
         } else if (packet.body() instanceof Ack ack) {
-            probing.answered(ack);
+            probing.answered(ack, now);
             relays.answered(ack);
         } else if (packet.body() instanceof PingRequest request) {
             relays.asked(from, request);

@@ -196,6 +196,27 @@ class LifeguardTest {
     }
 
     @Test
+    void slowsDownWhileItIsAccusedUntilAnyNeighbourAnswers() {
+        join(10);
+        List<Double> multipliers = new ArrayList<>();
+        for (int period = 0; period < 5; period++) {
+            accuse(swim.self(), member(2).id());
+            firePeriod();
+            multipliers.add(swim.healthMultiplier());
+        }
+        assertThat(multipliers).containsExactly(1.0, 2.0, 4.0, 8.0, 8.0);
+
+        // The probes of the successor and the predecessor stay unanswered, as between two zones that are apart.
+        for (int period = 0; period < 20; period++) {
+            sent(SwimPacket.Ping.class).stream()
+                    .filter(ping -> !ping.target().equals(member(9).id()))
+                    .forEach(ping -> receive(of(ping.target()), new SwimPacket.Ack(ping.probe(), ping.target())));
+            firePeriod();
+        }
+        assertThat(swim.healthMultiplier()).isOne();
+    }
+
+    @Test
     void suspectsNobodyAfterItsOwnPause() {
         join(10);
         SwimPacket.Ping ping = probe();

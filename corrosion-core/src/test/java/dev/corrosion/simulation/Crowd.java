@@ -245,6 +245,14 @@ final class Crowd implements AutoCloseable {
         return processor;
     }
 
+    /** Sends all packets through one queue. */
+    Bottleneck throttle(Duration buffer) {
+        Bottleneck bottleneck = new Bottleneck(world.time, buffer);
+        world.onPacket = bottleneck::enqueue;
+        world.links.everywhere(bottleneck);
+        return bottleneck;
+    }
+
     void print(String figure) {
         System.out.println("crowd of " + world.settings().machines() + " in "
                 + world.settings().regions() + " regions: " + figure);

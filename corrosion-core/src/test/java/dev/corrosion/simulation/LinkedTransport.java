@@ -39,6 +39,7 @@ final class LinkedTransport implements Transport {
     private static final Duration FIRST_RETRY = Duration.ofMillis(250);
     private static final Duration LAST_RETRY = Duration.ofSeconds(5);
     private static final int MAX_WAITING = 1024;
+    private static final int FLIGHT_BYTES = 1500;
 
     /** A sample moves the smoothed round trip by an eighth (RFC 9002, section 5.3). */
     private static final int SMOOTHING = 8;
@@ -280,7 +281,14 @@ final class LinkedTransport implements Transport {
         }
 
         private void sendFlight(Duration cost, Duration patience, Consumer<LinkedTransport> arrival) {
-            if (isOpen() && !sendPacket(to, cost, arrival)) {
+            if (!isOpen()) {
+                return;
+            }
+            // QUIC repeats a flight twice over if its acknowledgement is late.
+            boolean isLate =
+                    world.links.apply(address(), to).delay().multipliedBy(2).compareTo(patience) > 0;
+            world.onPacket.accept(FLIGHT_BYTES * (isLate ? 3 : 1));
+            if (!sendPacket(to, cost, arrival)) {
                 thread.schedule(patience, () -> sendFlight(cost, patience.multipliedBy(2), arrival));
             }
         }

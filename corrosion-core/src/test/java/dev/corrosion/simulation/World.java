@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,9 @@ final class World {
 
     /** Transports that accept links, by address. */
     final Map<InetSocketAddress, LinkedTransport> listening = new HashMap<>();
+
+    /** Gets the size of each message, and of each packet of a handshake. */
+    IntConsumer onPacket = bytes -> {};
 
     List<WriteRule> writeRules = List.of();
 
@@ -159,6 +163,7 @@ final class World {
     }
 
     private void sent(Delivery delivery) {
+        onPacket.accept(delivery.payload().length);
         check(() -> invariants.forEach(invariant -> invariant.sent(delivery)));
     }
 

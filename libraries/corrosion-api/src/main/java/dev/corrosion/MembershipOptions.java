@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param probeSlack time added to three round trips if the round-trip time is known
  * @param maxProbeTimeout maximum timeout of a probe
  * @param indirectProbes number of members that probe indirectly after a timeout
- * @param maxHealthMultiplier maximum factor by which a node extends its intervals and timeouts while it is short of processor time
+ * @param maxHealthMultiplier maximum factor by which a node extends its intervals and timeouts while it is short of processor time or bandwidth
  * @param minSuspicion minimum time for a suspect to refute the suspicion
  * @param suspicionMultiplier this time in probe intervals, multiplied by log10 of the size
  * @param suspicionStretch maximum factor by which the time to refute a suspicion is extended for a member that has refuted earlier ones

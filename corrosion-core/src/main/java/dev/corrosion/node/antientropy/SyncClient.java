@@ -110,7 +110,7 @@ public final class SyncClient {
 
     /**
      * @param size returns the size of this database; does not block or fail
-     * @param health returns the factor by which this node slows down while it is short of processor time
+     * @param health returns the factor by which this node slows down while it is short of processor time or bandwidth
      */
     SyncClient(
             NodeContext context,

@@ -52,7 +52,7 @@ public final class MemberStoreWriter {
 
     /**
      * @param changed called on the writer thread after each commit
-     * @param health returns the factor by which this node slows down while it is short of processor time
+     * @param health returns the factor by which this node slows down while it is short of processor time or bandwidth
      */
     public MemberStoreWriter(EventLoop loop, Database database, ActorId self, Runnable changed, DoubleSupplier health) {
         this.health = health;

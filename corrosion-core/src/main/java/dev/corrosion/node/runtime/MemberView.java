@@ -50,7 +50,7 @@ public interface MemberView {
     /** Registers a listener. Listeners are called in the order of their registration, which must end before the node starts. */
     void addListener(Listener listener);
 
-    /** Returns the factor by which periodic work slows down while this node is short of processor time. On the event loop. */
+    /** Returns the factor by which periodic work slows down while this node is short of processor time or bandwidth. On the event loop. */
     double healthMultiplier();
 
     Neighbourhood neighbourhood();

@@ -194,7 +194,7 @@ public record CorrosionProperties(
      *     is known.
      * @param maxProbeTimeout Maximum time to wait for the answer to a probe, however long the round trip is.
      * @param indirectProbes Number of members that are asked to probe a member that has not answered.
-     * @param maxHealthMultiplier Maximum factor by which a node extends its intervals and timeouts while it is short of processor time.
+     * @param maxHealthMultiplier Maximum factor by which a node extends its intervals and timeouts while it is short of processor time or bandwidth.
      * @param minSuspicion Minimum time for a suspect to refute the suspicion before it is declared down.
      * @param suspicionMultiplier Time for a suspect to refute the suspicion, as a number of probe intervals. Multiplied
      *     by log10 of the cluster size, and at least min-suspicion.
