@@ -2,6 +2,7 @@ package dev.corrosion.node;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.SchemaException;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.OpeningException;
@@ -18,6 +19,7 @@ import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.subscription.Subscriptions;
 import dev.corrosion.transport.Transport;
 import java.io.IOException;
@@ -65,8 +67,8 @@ final class NodeStart {
         try {
             damaged = open();
         } catch (RuntimeException e) {
-            if (e instanceof OpeningException || Errors.hasCause(e, IOException.class::isInstance)) {
-                throw e; // an empty database would not help, as with a port that is taken
+            if (hasOtherCause(e)) {
+                throw e;
             }
             log.warn("The damaged database {} cannot be used, and is set aside: {}", options.database(), e.toString());
             check.replace(List.of());
@@ -82,6 +84,14 @@ final class NodeStart {
         check.closeUnchanged(damaged::releaseExceptSeeds);
         check.replace(met);
         return open();
+    }
+
+    /** Returns whether the settings or the machine have failed a start, as with a port that is taken. An empty database is no remedy then. */
+    private static boolean hasOtherCause(RuntimeException failure) {
+        return failure instanceof OpeningException
+                || (failure instanceof SchemaException && !SqlErrors.isDamaged(failure))
+                || SqlErrors.diskRefusal(failure) != null
+                || Errors.hasCause(failure, IOException.class::isInstance);
     }
 
     /** Opens the database, then the transport, then all other components. Closes what is open if one of them fails. */

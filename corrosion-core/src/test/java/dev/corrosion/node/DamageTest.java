@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.SchemaException;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteRule;
 import dev.corrosion.build.Capability;
@@ -105,6 +106,26 @@ class DamageTest {
                     .hasBinaryContent(found);
             await().until(() -> healed.syncState().isReady());
             assertThat(TestCluster.todos(healed)).hasSize(501);
+        }
+    }
+
+    @Test
+    void mistakeInTheSchemaLeavesDamagedFilesInPlace(@TempDir Path directory) throws SQLException {
+        try (TestCluster cluster = new TestCluster(directory)) {
+            Corrosion a = cluster.start("a");
+            Corrosion b = cluster.start("b");
+            b.write(FILL);
+            TestCluster.awaitCluster(a, b);
+            cluster.stop(b);
+            cluster.stop(a);
+            Path file = cluster.database("b");
+            DiskDamage.zeroLeaf(file, "todo");
+
+            assertThatThrownBy(() -> cluster.start(
+                            cluster.options("b", null).schema("typo", "CREATE TABLE keyless (text TEXT);")))
+                    .isInstanceOf(SchemaException.class);
+
+            assertThat(DiskDamage.beside(file, "-damaged-1")).doesNotExist();
         }
     }
 
