@@ -21,7 +21,7 @@ final class MissingVersions {
 
     static final int MAX_ATTEMPTS = 4;
 
-    /** All neighbours on the rings, since most of them may be on a failing network. */
+    /** Two for each ring, since most of them may be on a failing network. */
     private static final int MAX_ANNOUNCERS = 2 * Rings.COUNT;
 
     /** How long a version is then left to anti-entropy, unless a further peer announces it. */

@@ -64,7 +64,7 @@ public final class Routes {
         }
 
         announced =
-                others(Stream.concat(Arrays.stream(adjacent).mapToObj(region.members()::get), acrossRegions(regions)));
+                others(Stream.concat(Arrays.stream(adjacent).mapToObj(region.members()::get), nextByActorId(regions)));
     }
 
     private void addBridge(Region other, int count) {
@@ -75,10 +75,10 @@ public final class Routes {
     }
 
     /**
-     * Returns the members next to this one by actor ID whose regions need its announcements if their bridges fail. Membership keeps links
-     * to these anyway. The successor is always among them, since the successors form one cycle through all regions.
+     * Returns the members next to this one by actor ID that are in its region, or whose regions need its announcements if their bridges fail.
+     * Membership keeps links to these anyway. The successor is always among them, since the successors form one cycle through all regions.
      */
-    private Stream<BroadcastPeer> acrossRegions(Collection<Region> regions) {
+    private Stream<BroadcastPeer> nextByActorId(Collection<Region> regions) {
         SortedMap<BroadcastPeer, Integer> regionSizes = new TreeMap<>(Comparator.comparing(BroadcastPeer::id));
         for (Region one : regions) {
             int found = one.rings().indexOf(self);
@@ -92,7 +92,7 @@ public final class Routes {
         int own = ring.indexOf(region.members().get(index));
         return IntStream.range(0, DISTANCES.size()).boxed().flatMap(rank -> Stream.of(
                         ring.get(Math.floorMod(own + DISTANCES.get(rank), ring.size())))
-                .filter(peer -> rank * regionSizes.getOrDefault(peer, 0) < ANNOUNCERS_OF_REGION));
+                .filter(peer -> isNear(peer.id()) || rank * regionSizes.getOrDefault(peer, 0) < ANNOUNCERS_OF_REGION));
     }
 
     private List<BroadcastPeer> others(Stream<BroadcastPeer> peers) {

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -177,6 +178,23 @@ class BroadcastTest {
         now += Duration.ofSeconds(1).toNanos();
 
         assertThat(sends(new Tick())).isEmpty();
+    }
+
+    @Test
+    void deathOfAZoneSeldomLeavesAMemberWithoutAnnouncers() {
+        Random random = new Random(1);
+        int isolated = 0;
+        for (int cluster = 0; cluster < 200; cluster++) {
+            List<BroadcastPeer> all = IntStream.range(0, 48)
+                    .mapToObj(i -> new BroadcastPeer(new ActorId(new UUID(random.nextLong(), i)), address(i), ""))
+                    .toList();
+            Topology topology = Topology.empty(options).of(all);
+            List<BroadcastPeer> survivors = all.subList(0, 32);
+            Set<BroadcastPeer> reached = new HashSet<>();
+            survivors.forEach(one -> reached.addAll(topology.routesOf(one.id()).announced()));
+            isolated += reached.containsAll(survivors) ? 0 : 1;
+        }
+        assertThat(isolated).as("clusters of 200").isLessThanOrEqualTo(3);
     }
 
     @Test

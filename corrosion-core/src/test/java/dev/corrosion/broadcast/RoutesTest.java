@@ -48,7 +48,7 @@ class RoutesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"48, 1, 6", "800, 1, 6", "800, 3, 9", "800, 40, 21"})
+    @CsvSource({"48, 1, 8", "800, 1, 8", "800, 3, 9", "800, 40, 21"})
     void usesTheSameFewLinksForAllOrigins(int size, int regions, int maxLinks) {
         Map<ActorId, Routes> routes = routes(members(size, regions));
         for (Routes own : routes.values()) {
