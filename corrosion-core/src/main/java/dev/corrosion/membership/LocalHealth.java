@@ -70,7 +70,7 @@ final class LocalHealth {
 
     /** Returns 1 plus the number of times that the mean delay uses up the slack of a probe, or the congestion if that is more. */
     double multiplier() {
-        return Math.max(1 + (double) meanDelay / slack, congestion());
+        return Math.max(1 + (double) meanDelay / slack, (double) congestion());
     }
 
     boolean isPoor() {
