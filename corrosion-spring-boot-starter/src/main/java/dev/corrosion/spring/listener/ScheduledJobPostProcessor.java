@@ -2,7 +2,6 @@ package dev.corrosion.spring.listener;
 
 import dev.corrosion.Internal;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -18,7 +17,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
-import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -51,8 +49,6 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
     private static final String SPRINGS = TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME;
     private static final String BESIDE = "corrosionScheduledCallPostProcessor";
 
-    private static final Duration RENEWAL_RETRY = Duration.ofSeconds(10);
-
     /** Shown to Spring in place of the method, which it would call at once if it is reactive. */
     private static final Method PLAIN = ClassUtils.getMethod(Runnable.class, "run");
 
@@ -67,8 +63,10 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
     private final Map<Object, String> beanNames = Collections.synchronizedMap(new IdentityHashMap<>());
     private final Map<Object, Jobs> jobs = Collections.synchronizedMap(new IdentityHashMap<>());
 
-    /** Scoped beans whose renewal has failed, and is retried. */
-    private final Set<String> failing = ConcurrentHashMap.newKeySet();
+    private final Map<String, JobRenewal> renewals = new ConcurrentHashMap<>();
+
+    /** The classes of scoped beans with jobs. Their destruction is of interest even after their jobs were cancelled. */
+    private final Set<Class<?>> renewedClasses = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isClosing;
 
@@ -135,8 +133,8 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
         try {
             Object result = super.postProcessAfterInitialization(bean, beanName);
             Jobs ofBean = jobs.get(target(bean));
-            if (ofBean != null && isInRefreshScope(beanName) && !failing.contains(beanName)) {
-                renew(beanName, bean, ofBean.scheduler(), Duration.ZERO);
+            if (ofBean != null && ScopedProxyUtils.isScopedTarget(beanName)) {
+                keepScheduled(beanName, target(bean), ofBean.scheduler());
             }
             return result;
         } catch (RuntimeException e) {
@@ -193,35 +191,20 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
         return target == null ? bean : target(target);
     }
 
-    private boolean isInRefreshScope(String beanName) {
-        return beans.containsBeanDefinition(beanName)
-                && "refresh".equals(beans.getBeanDefinition(beanName).getScope());
-    }
-
-    /**
-     * Creates a bean again that its scope has dropped, as at a refresh. Otherwise its jobs would rest until somebody uses it. Also
-     * cancels the jobs of a dropped instance, because the refresh scope never destroys an instance that it drops during its creation.
-     */
-    @SuppressWarnings({"FutureReturnValueIgnored", "ReferenceEquality"}) // the task does nothing after a stop
-    private void renew(String beanName, Object instance, JobScheduler scheduler, Duration delay) {
-        if (isClosing) {
-            return;
-        }
-        scheduler.at(scheduler.now().plus(delay), () -> {
-            try {
-                if (!isClosing) {
-                    beans.getBean(beanName); // waits for a creation, whose instance may have been dropped meanwhile
-                    if (target(beans.getBean(beanName)) != target(instance)) {
-                        cancel(instance, beanName);
-                    }
-                    failing.remove(beanName);
-                }
-            } catch (BeansException e) {
-                log.error("The jobs of bean {} are not scheduled until it can be created again", beanName, e);
-                failing.add(beanName);
-                renew(beanName, instance, scheduler, RENEWAL_RETRY);
-            }
-        });
+    private void keepScheduled(String beanName, Object instance, JobScheduler scheduler) {
+        renewedClasses.add(instance.getClass());
+        JobRenewal renewal = renewals.computeIfAbsent(
+                beanName,
+                name -> new JobRenewal(
+                        name,
+                        () -> target(beans.getBean(name)),
+                        dropped -> cancel(dropped, name),
+                        scheduler,
+                        () -> isClosing));
+        renewal.created(
+                instance,
+                scheduler,
+                "refresh".equals(beans.getBeanDefinition(beanName).getScope()));
     }
 
     @Override
@@ -235,7 +218,7 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
 
     @Override
     public boolean requiresDestruction(Object bean) {
-        return super.requiresDestruction(bean) || jobs.containsKey(bean);
+        return super.requiresDestruction(bean) || jobs.containsKey(bean) || renewedClasses.contains(bean.getClass());
     }
 
     @Override
@@ -246,13 +229,14 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
 
     @Override
     public void postProcessBeforeDestruction(Object bean, String beanName) {
-        Jobs cancelled = cancel(bean, beanName);
-        if (cancelled != null && ScopedProxyUtils.isScopedTarget(beanName)) {
-            renew(beanName, bean, cancelled.scheduler(), Duration.ZERO);
+        cancel(bean, beanName);
+        JobRenewal renewal = renewals.get(beanName);
+        if (renewal != null) {
+            renewal.destroyed();
         }
     }
 
-    private @Nullable Jobs cancel(Object bean, String beanName) {
+    private void cancel(Object bean, String beanName) {
         super.postProcessBeforeDestruction(bean, beanName);
         super.postProcessBeforeDestruction(
                 target(bean), beanName); // by which later patches of Spring 7.0 know the tasks
@@ -260,7 +244,6 @@ public class ScheduledJobPostProcessor extends ScheduledAnnotationBeanPostProces
         if (ofBean != null) {
             ofBean.cancellations().forEach(Runnable::run);
         }
-        return ofBean;
     }
 
     @Override

@@ -13,15 +13,21 @@ import dev.corrosion.spring.listener.Delivery;
 import dev.corrosion.spring.listener.OncePerCluster;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.scope.GenericScope;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.KotlinDetector;
@@ -29,6 +35,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 
@@ -38,22 +45,10 @@ class RefreshedJobTests {
     @Configuration(proxyBeanMethods = false)
     @EnableScheduling
     @EnableAsync
-    static class Scheduling {
-
-        @Bean
-        AtomicBoolean refreshesDuringCreation() {
-            return new AtomicBoolean();
-        }
-    }
+    static class Scheduling {}
 
     @RefreshScope
     static class Report {
-
-        Report(GenericScope scope, AtomicBoolean refreshesDuringCreation) {
-            if (refreshesDuringCreation.getAndSet(false)) {
-                scope.destroy();
-            }
-        }
 
         @CorrosionListener(
                 value = "SELECT id FROM corrosion_members",
@@ -72,34 +67,104 @@ class RefreshedJobTests {
         }
     }
 
+    /** Has no listener: a call through the proxy holds a lock of the scope, for which a refresh in the constructor would wait. */
+    static class Cleanup implements DisposableBean {
+
+        Cleanup(Runnable duringCreation) {
+            duringCreation.run();
+        }
+
+        @Scheduled(cron = "${cron:-}")
+        @OncePerCluster("cleanup")
+        void run() {}
+
+        @Override
+        public void destroy() {}
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableScheduling
+    static class InterruptedCreation {
+
+        final AtomicReference<Runnable> duringNextCreation = new AtomicReference<>(() -> {});
+
+        @Bean
+        @RefreshScope
+        Cleanup cleanup() {
+            return new Cleanup(duringNextCreation.getAndSet(() -> {}));
+        }
+
+        @Bean
+        ThreadPoolTaskScheduler taskScheduler() {
+            return new ThreadPoolTaskScheduler();
+        }
+    }
+
+    @TempDir
+    Path directory;
+
     @Test
-    void refreshChangesTheScheduleAndTheRunIsAwaited(@TempDir Path directory) {
+    void refreshChangesTheScheduleAndTheRunIsAwaited() {
         assertThat(KotlinDetector.isKotlinPresent()).isFalse();
-        new ApplicationContextRunner()
+        application().withUserConfiguration(Scheduling.class, Report.class).run(context -> {
+            for (String cron : List.of("0 0 0 29 2 *", "0 0 1 29 2 *", "* * * * * *")) {
+                refresh(context, cron);
+                awaitOnlySchedule(context, cron);
+            }
+            Statement failed = Statement.of("SELECT 1 FROM corrosion_failed_deliveries WHERE error LIKE '%no paper'");
+            await().until(() -> context.getBean(Corrosion.class).query(failed).size() == 2);
+        });
+    }
+
+    /** If another instance is created meanwhile, the scope takes the destruction of the dropped one for that of the other. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refreshDuringTheCreationLeavesOneScheduleThatFollowsLaterRefreshes(boolean isOvertaken) {
+        application().withUserConfiguration(InterruptedCreation.class).run(context -> {
+            ThreadPoolTaskScheduler scheduler = context.getBean(ThreadPoolTaskScheduler.class);
+            CompletableFuture<Void> interrupted = new CompletableFuture<>();
+            context.getBean(InterruptedCreation.class).duringNextCreation.set(() -> {
+                context.getBean(GenericScope.class).destroy();
+                if (isOvertaken) {
+                    CompletableFuture.runAsync(() -> context.getBean(ScopedProxyUtils.getTargetBeanName("cleanup")))
+                            .join();
+                }
+                interrupted.complete(null);
+            });
+            refresh(context, "0 0 0 29 2 *");
+            interrupted.join();
+            scheduler.submit(() -> {}).get(); // the creation has ended
+            scheduler.submit(() -> {}).get(); // and so have the tasks that the creation has scheduled
+            awaitOnlySchedule(context, "0 0 0 29 2 *");
+
+            refresh(context, "0 0 1 29 2 *");
+
+            awaitOnlySchedule(context, "0 0 1 29 2 *");
+        });
+    }
+
+    private ApplicationContextRunner application() {
+        return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
                         RefreshAutoConfiguration.class,
                         CorrosionAutoConfiguration.class,
                         CorrosionListenerAutoConfiguration.class))
-                .withUserConfiguration(Scheduling.class, Report.class)
                 .withPropertyValues(
                         "corrosion.node.data-directory=" + directory,
                         "corrosion.cluster.host=127.0.0.1",
                         "corrosion.listener.max-attempts=1",
-                        "corrosion.cluster.port=0")
-                .run(context -> {
-                    Statement failed =
-                            Statement.of("SELECT 1 FROM corrosion_failed_deliveries WHERE error LIKE '%no paper'");
-                    for (String cron : List.of("0 0 0 29 2 *", "0 0 1 29 2 *", "* * * * * *")) {
-                        context.getBean(AtomicBoolean.class).set(cron.startsWith("0 0 0"));
-                        TestPropertyValues.of("cron=" + cron).applyTo(context);
-                        context.getBean(GenericScope.class).destroy();
-                        await().untilAsserted(() -> assertThat(context.getBean(ScheduledTaskHolder.class)
-                                        .getScheduledTasks())
-                                .map(task -> ((CronTask) task.getTask()).getExpression())
-                                .containsExactly(cron));
-                    }
-                    await().until(() ->
-                            context.getBean(Corrosion.class).query(failed).size() == 2);
-                });
+                        "corrosion.cluster.port=0");
+    }
+
+    private static void refresh(ConfigurableApplicationContext context, String cron) {
+        TestPropertyValues.of("cron=" + cron).applyTo(context);
+        context.getBean(GenericScope.class).destroy();
+    }
+
+    private static void awaitOnlySchedule(ConfigurableApplicationContext context, String cron) {
+        await().untilAsserted(() -> assertThat(
+                        context.getBean(ScheduledTaskHolder.class).getScheduledTasks())
+                .map(task -> ((CronTask) task.getTask()).getExpression())
+                .containsExactly(cron));
     }
 }
