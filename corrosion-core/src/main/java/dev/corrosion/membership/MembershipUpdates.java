@@ -18,9 +18,6 @@ final class MembershipUpdates {
      */
     static final int MAX_MEMBERS = 16_384;
 
-    /** An unconfirmed suspicion lasts twice as long: the rumor must reach the member, and its refutation must come back. */
-    private static final int UNCONFIRMED_TIMEOUTS = 2;
-
     /** Share reserved for members that this node has heard from directly, which nobody can invent. */
     static final int RESERVED = 4096;
 
@@ -28,7 +25,6 @@ final class MembershipUpdates {
     private final Lifeguard lifeguard;
     private final LocalMember self;
     private final MemberTable members;
-
     private final Suspicions suspicions;
     private final Refutation refutation;
     private final LocalHealth health;
@@ -48,7 +44,6 @@ final class MembershipUpdates {
         this.lifeguard = lifeguard;
         this.self = self;
         this.members = members;
-
         this.suspicions = suspicions;
         this.refutation = refutation;
         this.health = health;
@@ -185,7 +180,7 @@ final class MembershipUpdates {
             return null;
         }
         boolean proven = open.confirmed || member.incarnation() == 0;
-        long end = open.began + health.stretch(open.timeout * (proven ? 1 : UNCONFIRMED_TIMEOUTS));
+        long end = open.began + health.stretch(open.timeout);
         long recheck = config.options().probeInterval().toNanos();
         if (now - end < 0) {
             startTimer(member.id(), open, now + Math.min(end - now, recheck), now); // the health may improve meanwhile

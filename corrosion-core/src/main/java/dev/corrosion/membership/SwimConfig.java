@@ -62,7 +62,7 @@ public record SwimConfig(MembershipOptions options, int maxPacketBytes) {
                         options.maxProbeTimeout().toNanos());
     }
 
-    /** Returns the timeout of a confirmed suspicion: {@code multiplier * log10(n) * probeInterval}, less the time of the probe. */
+    /** Returns the timeout of a suspicion: {@code multiplier * log10(n) * probeInterval}, less the time of the probe. */
     long suspicionNanos(int members) {
         double time = options.suspicionMultiplier()
                 * Math.max(1, log10(members))

@@ -141,7 +141,7 @@ class LifeguardTest {
             fire(timer(SwimTimer.Suspicion.class));
         }
 
-        assertThat(now).isEqualTo(2 * CONFIG.suspicionNanos(10));
+        assertThat(now).isEqualTo(CONFIG.suspicionNanos(10));
         assertThat(sent(SwimPacket.Ping.class))
                 .extracting(SwimPacket.Ping::target)
                 .containsExactly(member(1).id());
