@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,6 +81,51 @@ class DamagedDiskTest extends DamageFixture {
         assertThat(kept).isBetween(200, 299);
         cluster.assertEverywhere(COUNT, "[" + kept + "]");
         assertThat(warnings()).contains("are lost (rows: " + (300 - kept) + ")", "before you delete");
+    }
+
+    /** The rows themselves are intact. The peer knows one of them, whose deletion must hold. */
+    @ParameterizedTest
+    @ValueSource(strings = {"__corrosion_1_row", "__corrosion_1_cell", "__corrosion_actor", "__corrosion_parked"})
+    void carriesOverRowsWhoseClocksAreUnreadable(String clocks) throws SQLException {
+        cluster.start(SCHEMA, a, b);
+        cluster.write(a, "INSERT INTO t VALUES (1000, 'deleted')", "INSERT INTO t VALUES (1001, 'old')");
+        world.cutOff(a);
+        cluster.write(a, FILL);
+        cluster.write(b, "DELETE FROM t WHERE k = 1000", "UPDATE t SET v = 'new' WHERE k = 1001");
+        cluster.stop(a);
+        zeroRoot(clocks);
+
+        a.start();
+        heal();
+
+        cluster.assertEverywhere(COUNT + " WHERE v = hex(zeroblob(30))", "[300]");
+        cluster.assertEverywhere("SELECT k, v FROM t WHERE k > 300", "[1001, new]");
+        assertThat(warnings()).contains("(rows: 300)").doesNotContain("are lost (rows");
+    }
+
+    @Test
+    void rowWithoutClocksIsLeftOutIfTheClusterHasCollectedTombstones() throws SQLException {
+        world.machines.add(cluster.c);
+        cluster.start(SCHEMA, cluster.c);
+        fillBoth();
+        cluster.stop(a);
+        cluster.write(b, "DELETE FROM t WHERE k = 1");
+        cluster.passRetention();
+        zeroRoot("__corrosion_actor");
+
+        a.start();
+        heal();
+
+        cluster.assertEverywhere("SELECT min(k), count(*) FROM t", "[2, 299]");
+        assertThat(warnings()).contains("left-out");
+    }
+
+    private void zeroRoot(String table) throws SQLException {
+        long root;
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + a.file())) {
+            root = PlainSql.number(connection, "SELECT rootpage FROM sqlite_schema WHERE name = '" + table + "'");
+        }
+        DiskDamage.zero(a.file(), (root - 1) * DiskDamage.PAGE, DiskDamage.PAGE);
     }
 
     @Test

@@ -3,11 +3,15 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.Sql;
+import dev.corrosion.crdt.replica.RowLookup.Cell;
 import dev.corrosion.crdt.replica.RowLookup.Found;
+import dev.corrosion.crdt.replica.RowLookup.Origin;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -16,10 +20,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +50,11 @@ public final class DamagedRows implements AutoCloseable {
     /** Takes the key of a row, possibly several times. */
     public interface Visitor {
         void accept(String table, byte[] pk) throws SQLException;
+    }
+
+    /** Reads the key from the current record of a query; empty if the record is not wanted. */
+    private interface KeyReader {
+        Optional<Key> read(ResultSet row) throws SQLException;
     }
 
     private interface Read<T> {
@@ -124,12 +135,30 @@ public final class DamagedRows implements AutoCloseable {
         }
     }
 
-    /** Returns whether it has reached the end. */
+    /** Visits the rows of the tables themselves, which need no clock for that. */
+    public void forEachRow(Visitor visitor) throws SQLException {
+        for (ReplicatedTable table : tables) {
+            String select = "SELECT " + Sql.names(table.key()) + " FROM " + SqlNames.quote(table.name());
+            String backwards = select + " ORDER BY " + Sql.list(table.key(), key -> SqlNames.quote(key) + " DESC");
+            KeyReader reader = row -> Optional.of(new Key(
+                    table.name(),
+                    PackedKey.pack(SqlValues.readAll(row, 1, table.key().size()))));
+            if (!scan(select, reader, visitor)) {
+                scan(backwards, reader, visitor);
+            }
+        }
+    }
+
     private boolean scan(
             Records records, String index, List<String> order, String direction, Filter filter, Visitor visitor)
             throws SQLException {
         String select = "SELECT actor, version, " + String.join(", ", records.keys()) + " FROM " + records.name()
                 + index + " ORDER BY " + String.join(direction + ", ", order) + direction;
+        return scan(select, row -> key(records, row, filter), visitor);
+    }
+
+    /** Returns whether it has reached the end. */
+    private boolean scan(String select, KeyReader reader, Visitor visitor) throws SQLException {
         ResultSet rows = tolerate(() -> statements.query(select));
         if (rows == null) {
             return false;
@@ -137,7 +166,7 @@ public final class DamagedRows implements AutoCloseable {
         boolean intact = true;
         Boolean more = tolerate(rows::next);
         while (Boolean.TRUE.equals(more)) {
-            Optional<Key> key = tolerate(() -> key(records, rows, filter));
+            Optional<Key> key = tolerate(() -> reader.read(rows));
             intact &= key != null;
             if (key != null && key.isPresent()) {
                 visitor.accept(key.get().table(), key.get().pk());
@@ -177,6 +206,32 @@ public final class DamagedRows implements AutoCloseable {
                     && row.cells().isEmpty()
                     && !row.writers().isEmpty();
             return row.cl() <= 0 || lacksValues || IncompleteRows.contains(statements, table, pk) ? null : row;
+        });
+    }
+
+    /**
+     * Returns a row whose values are readable although its clocks are not; otherwise null. It gets the lowest clocks, so that the real
+     * ones of another node win. A row whose clocks are merely absent does not count, since its key may be what is damaged.
+     *
+     * @param origin stands for the unknown transactions
+     */
+    public @Nullable Found withoutClocks(String table, byte[] pk, Origin origin) throws SQLException {
+        ReplicatedTable known = ReplicatedTable.find(tables, table).orElse(null);
+        if (known == null || tolerate(() -> lookup.find(table, pk)) != null) {
+            return null;
+        }
+        String select = UserTable.select(known);
+        return tolerate(() -> {
+            try (ResultSet row = statements.bound(select, PackedKey.unpack(pk)).executeQuery()) {
+                if (!row.next()) {
+                    return null;
+                }
+                Map<String, Cell> cells = new LinkedHashMap<>();
+                for (String column : known.columns()) {
+                    cells.put(column, new Cell(SqlValues.read(row, cells.size() + 1), 1, origin, 0));
+                }
+                return new Found(1, null, Set.of(), cells);
+            }
         });
     }
 

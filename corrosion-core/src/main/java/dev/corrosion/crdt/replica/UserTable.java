@@ -33,11 +33,18 @@ final class UserTable {
     UserTable(PreparedStatements statements, ReplicatedTable table) {
         this.table = table;
         this.clock = new ClockTables(table);
-        String where = SqlNames.quote(table.name()) + " WHERE " + Sql.equalTo(table.key());
-        String columns = table.columns().isEmpty() ? "1" : Sql.names(table.columns());
-        this.select = "SELECT " + columns + " FROM " + where;
-        this.delete = "DELETE FROM " + where;
+        this.select = select(table);
+        this.delete = "DELETE" + fromRow(table);
         this.changes = new TableChanges(statements, table);
+    }
+
+    /** See {@link #select()}. */
+    static String select(ReplicatedTable table) {
+        return "SELECT " + (table.columns().isEmpty() ? "1" : Sql.names(table.columns())) + fromRow(table);
+    }
+
+    private static String fromRow(ReplicatedTable table) {
+        return " FROM " + SqlNames.quote(table.name()) + " WHERE " + Sql.equalTo(table.key());
     }
 
     String name() {

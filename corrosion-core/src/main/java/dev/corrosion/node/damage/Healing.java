@@ -180,8 +180,8 @@ public final class Healing implements AutoCloseable {
     private static String describe(CarryOver.Result result) {
         String lost = "Writes that no other node had are lost if the damage has removed all trace of them";
         if (result.unreadable() > 0) {
-            lost = "Rows with writes that no other node had are lost (rows: " + (result.complete() ? "" : "at least ")
-                    + result.unreadable() + ")";
+            lost = "Unless another node brings them later, unreadable rows that the peers lacked are lost (rows: "
+                    + (result.complete() ? "" : "at least ") + result.unreadable() + ")";
         } else if (!result.complete()) {
             lost = "Not all records were readable, so writes that no other node had may be lost";
         }

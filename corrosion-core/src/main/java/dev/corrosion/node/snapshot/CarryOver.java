@@ -8,6 +8,7 @@ import dev.corrosion.crdt.replica.DamagedRows;
 import dev.corrosion.crdt.replica.RowLookup;
 import dev.corrosion.crdt.replica.RowLookup.Cell;
 import dev.corrosion.crdt.replica.RowLookup.Found;
+import dev.corrosion.crdt.replica.RowLookup.Origin;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.tombstones.TombstoneCollector;
@@ -80,8 +81,12 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
                     (actor, version) -> (allAuthors || actor.equals(owner) || actor.equals(previous))
                             && !there.of(actor).contains(version),
                     transfer::carry);
+            if (allAuthors && !(rows.isComplete() && transfer.unreadable.isEmpty())) {
+                rows.forEachRow(transfer::carryWithoutClocks);
+            }
             leftOut.keep(saved);
-            return new Result(transfer.version, transfer.carried, saved.rows(), transfer.unreadable, rows.isComplete());
+            return new Result(
+                    transfer.version, transfer.carried, saved.rows(), transfer.unreadable.size(), rows.isComplete());
         }
     }
 
@@ -102,11 +107,12 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
         private final boolean behind;
 
         private final Set<Key> visited = new HashSet<>();
+        private final Set<Key> withoutClocks = new HashSet<>();
+        private final Set<Key> unreadable = new HashSet<>();
         private final Instant now = context.clock().instant();
         private long version;
         private long seq;
         private long carried;
-        private long unreadable;
 
         Transfer(DamagedRows rows, TransferSide there, RowLookup present, LeftOutFile saved) throws SQLException {
             this.rows = rows;
@@ -123,12 +129,13 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
         }
 
         void carry(String table, byte[] pk) throws SQLException {
-            if (!visited.add(new Key(table, ByteBuffer.wrap(pk)))) {
+            Key key = new Key(table, ByteBuffer.wrap(pk));
+            if (!visited.add(key)) {
                 return;
             }
             Found mine = rows.find(table, pk);
             if (mine == null) {
-                unreadable++;
+                unreadable.add(key);
                 return;
             }
             Found theirs = present.find(table, pk);
@@ -138,6 +145,28 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
                 record(table, pk, cl, cl == theirs.cl() ? withoutKnownCells(mine) : mine, theirs);
             }
             if (behind && rule.isLost(mine, present.find(table, pk))) {
+                saved.add(table, pk, mine);
+            }
+        }
+
+        /**
+         * Without its clocks, a row is new only to a cluster that has no record of its key. If that cluster has collected tombstones of
+         * the table, it may have deleted the row, so the operator decides.
+         */
+        void carryWithoutClocks(String table, byte[] pk) throws SQLException {
+            Found mine = rows.withoutClocks(table, pk, new Origin(context.self(), 0, ""));
+            Key key = new Key(table, ByteBuffer.wrap(pk));
+            if (mine == null || !withoutClocks.add(key)) {
+                return;
+            }
+            Found theirs = present.find(table, pk);
+            if (theirs.cl() > 0) {
+                return;
+            }
+            unreadable.remove(key);
+            if (there.floor(table) == 0) {
+                record(table, pk, mine.cl(), mine, theirs);
+            } else {
                 saved.add(table, pk, mine);
             }
         }
@@ -162,7 +191,7 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
                 seq += changes.size();
                 carried++;
             } catch (MergeException e) {
-                unreadable++; // no intact database has such a row
+                unreadable.add(new Key(table, ByteBuffer.wrap(pk))); // no intact database has such a row
             }
         }
     }
