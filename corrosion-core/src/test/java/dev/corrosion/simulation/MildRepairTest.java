@@ -308,7 +308,9 @@ class MildRepairTest extends DamageFixture {
             cluster.start(SCHEMA, a, b);
         }
         world.run(Duration.ofSeconds(10));
-        assertThat(problems()).contains("add a node").doesNotContain("Move");
+        assertThat(problems())
+                .contains("add a node", "without corrosion.readiness.wait-for=synced")
+                .doesNotContain("Move");
 
         world.machines.add(cluster.c);
         cluster.start(SCHEMA, cluster.c);

@@ -8,9 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.NodeInternals;
+import dev.corrosion.sql.PlainSql;
+import dev.corrosion.store.DiskDamage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -230,6 +235,33 @@ class NamedDatabaseTest {
         shop.start(b, REFUSE);
 
         assertThat(read(b, KEYS)).containsExactly("lease");
+    }
+
+    @Test
+    void adviceForDamagedHoldersWorks() throws SQLException {
+        shop.startGlobal(shop.agent);
+        shop.start(a, REFUSE);
+        shop.start(b, REFUSE);
+        put(a, "lease", 86_400);
+        shop.cluster.stop(b);
+        b.wipe();
+        shop.cluster.stop(a);
+        try (Connection file = DriverManager.getConnection("jdbc:sqlite:" + a.file(Shop.NAME))) {
+            PlainSql.execute(file, "CREATE TABLE local AS SELECT 1");
+        }
+        DiskDamage.zeroLeaf(a.file(Shop.NAME), "local");
+        shop.start(a, REFUSE);
+
+        String refusal = shop.refusal(b, REFUSE);
+        assertThat(refusal).contains("are damaged", "forget=");
+        b.forget = forgotten(refusal);
+        shop.start(b, REFUSE);
+        shop.run(10);
+        shop.start(a, REFUSE);
+        shop.run(10);
+
+        assertThat(read(b, KEYS)).containsExactly("lease");
+        assertThat(a.named().process().node().syncState().isReady()).isTrue();
     }
 
     @Test

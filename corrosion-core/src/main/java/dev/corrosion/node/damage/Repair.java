@@ -155,7 +155,7 @@ final class Repair {
     /** Returns the advice for a damaged node that finds no healthy member. A restore in its place would lose its later writes. */
     static String adviceInCluster() {
         return "Start the members that are stopped. If all are lost or damaged, keep them running with their files and add a node, either"
-                + " from the newest backup ('corrosion restore BACKUP --directory NEW_DIRECTORY') or empty. The damaged"
-                + " nodes then add all the rows that they can read";
+                + " from the newest backup ('corrosion restore BACKUP --directory NEW_DIRECTORY') or empty and without"
+                + " corrosion.readiness.wait-for=synced. The damaged nodes then add all the rows that they can read";
     }
 }

@@ -255,7 +255,11 @@ public final class NamedNode {
             return database.refusal(
                     "is held by " + listed + ", but this node " + (refused ? "is refused" : "has not got the data"),
                     "Check that all holders have the same corrosion.database.secret, and that UDP packets reach"
-                            + " corrosion.database.port.");
+                            + " corrosion.database.port."
+                            + (refused
+                                    ? ""
+                                    : " If their logs say that they are damaged, and you have no backup, keep them running and set "
+                                            + Holders.forget(sources)));
         }
         return database.refusal(
                 "exists, but this node has no copy of it, and none of its holders is running: " + listed,
