@@ -46,6 +46,11 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
     </dependency>
+    <!-- the ClientHttpConnector of the load-balanced WebClient -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-http-client</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-gateway-server-webflux</artifactId>
@@ -128,11 +133,6 @@
         <dependency>
           <groupId>dev.corrosion</groupId>
           <artifactId>corrosion-config</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-restclient</artifactId>
           <scope>test</scope>
         </dependency>
         <!-- used by the test of the dependencies between modules -->
