@@ -28,7 +28,9 @@ final class Operator {
     private void observe(NodeRun process) {
         for (String problem : process.node().status().problems()) {
             Machine machine = process.machine();
-            world.log.note("operator: " + machine + " " + problem);
+            // The directory differs between runs, whose events must be equal.
+            String directory = String.valueOf(machine.file().getParent());
+            world.log.note("operator: " + machine + " " + problem.replace(directory, ""));
             if (problem.contains("Restart the application")) {
                 calls++;
                 machine.crash(1);
