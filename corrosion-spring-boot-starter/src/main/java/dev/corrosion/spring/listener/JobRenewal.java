@@ -83,7 +83,7 @@ final class JobRenewal {
         }
         List<Object> dropped = new ArrayList<>(instances); // not those that a refresh during the lookup creates
         try {
-            lookUp.get(); // waits for a creation, whose instance may have been dropped meanwhile
+            var unused = lookUp.get(); // waits for a creation, whose instance may have been dropped meanwhile
             Object current = lookUp.get();
             dropped.removeIf(instance -> instance == current);
             if (isFailing.getAndSet(false)) {
