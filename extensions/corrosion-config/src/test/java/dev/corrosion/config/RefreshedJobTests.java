@@ -100,8 +100,11 @@ class RefreshedJobTests {
         }
     }
 
-    @TempDir
-    Path directory;
+    private final Path directory;
+
+    RefreshedJobTests(@TempDir Path directory) {
+        this.directory = directory;
+    }
 
     @Test
     void refreshChangesTheScheduleAndTheRunIsAwaited() {
