@@ -113,7 +113,7 @@ final class HandOver {
             if (request.fetch() && !reply.stopping() && !reply.fetching()) {
                 sync.fetchNow(from.actorId());
             }
-            responder.send(Wire.payload(reply).complete()).whenComplete((sent, failure) -> responder.end());
+            responder.sendLast(Wire.payload(reply).complete());
         });
     }
 

@@ -14,6 +14,12 @@ public interface ExchangeResponder {
      */
     CompletionStage<Void> send(byte[] frame);
 
+    /** Sends a frame and completes the response without waiting in between, so that both travel in one packet. */
+    default void sendLast(byte[] frame) {
+        send(frame);
+        end();
+    }
+
     /** Completes the response. */
     void end();
 

@@ -40,7 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -179,7 +178,6 @@ public final class SyncServer implements AutoCloseable {
                 : answer;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes end it
     private void answer(Peer asker, Supplier<SyncMessage> answer, ExchangeResponder responder) {
         ActorId peer = asker.actorId();
         tombstones.met(asker);
@@ -190,8 +188,7 @@ public final class SyncServer implements AutoCloseable {
         try {
             executor.execute(() -> {
                 try {
-                    CompletionStage<Void> sent = responder.send(Wire.encode(answer.get(), asker.software()));
-                    sent.whenComplete((done, failure) -> responder.end());
+                    responder.sendLast(Wire.encode(answer.get(), asker.software()));
                 } catch (RuntimeException e) {
                     log.debug("Failed to answer a comparison: {}", e.toString());
                     responder.fail();

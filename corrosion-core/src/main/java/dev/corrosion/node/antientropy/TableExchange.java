@@ -155,7 +155,7 @@ public final class TableExchange {
         }
         take(from, theirs).whenComplete((done, failure) -> waiting.release(from.actorId()));
         KnownTables answer = message(theirs.declarations().isEmpty() && theirs.digest() != known.digest());
-        responder.send(Wire.encode(answer, from.software())).whenComplete((done, failure) -> responder.end());
+        responder.sendLast(Wire.encode(answer, from.software()));
     }
 
     private CompletableFuture<?> take(Peer from, KnownTables theirs) {

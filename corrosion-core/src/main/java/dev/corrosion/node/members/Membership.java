@@ -377,11 +377,8 @@ public final class Membership implements MemberView {
         ExchangeResponder unanswered = asker;
         for (SwimEffect effect : swim.on(event, loop.now())) {
             if (effect instanceof SwimEffect.Answer answer && unanswered != null && from != null) {
-                ExchangeResponder responder = unanswered;
+                unanswered.sendLast(Wire.encode(shown.withSoftware(complete.apply(answer.message())), from.software()));
                 unanswered = null;
-                byte[] bytes = Wire.encode(shown.withSoftware(complete.apply(answer.message())), from.software());
-                // A failure means that the peer is gone.
-                responder.send(bytes).whenComplete((sent, failure) -> responder.end());
             } else {
                 carryOut(effect);
             }

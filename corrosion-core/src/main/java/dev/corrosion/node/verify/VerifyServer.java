@@ -147,10 +147,9 @@ public final class VerifyServer {
         });
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes end it
     private void send(Message answer, ExchangeResponder responder) {
         try {
-            responder.send(Wire.encode(answer)).whenComplete((done, failure) -> responder.end());
+            responder.sendLast(Wire.encode(answer));
         } catch (IllegalArgumentException e) {
             log.warn("Failed to send a reply: {}", e.toString());
             responder.fail();

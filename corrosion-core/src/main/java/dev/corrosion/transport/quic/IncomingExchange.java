@@ -97,8 +97,7 @@ final class IncomingExchange implements FrameSink, ExchangeResponder {
 
     private void write(byte[] frame, CompletableFuture<Void> written) {
         timer.touch();
-        if (writer.offer(frame, written)) {
-        } else {
+        if (!writer.offer(frame, written)) {
             // Aborts, since the requester would otherwise take a later end for a complete response.
             writer.abort();
             written.completeExceptionally(new IOException(
