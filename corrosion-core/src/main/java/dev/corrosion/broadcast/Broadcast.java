@@ -22,7 +22,7 @@ import java.util.Map;
  * Broadcasts versions along trees that every node computes from its view of the members. A version spreads in the
  * region of its origin, crosses the bridges to the other regions, and spreads there. Nothing is learned or negotiated. Lost messages are
  * detected with digests: every node informs a few neighbours shortly after new versions, and they request what they lack. Anything older than the
- * window of remembered versions is left to anti-entropy. Small clusters use no trees: the origin sends to everybody.
+ * window of remembered versions is left to anti-entropy. In a small cluster, the tree has one level: the origin sends to everybody.
  *
  * <p>For a version that is too large to be pushed, only the head is broadcast. A node forwards a head once it has
  * applied the version, so that the nodes below can fetch it from a node that has it.
@@ -137,7 +137,7 @@ public final class Broadcast {
     }
 
     private void committed(OutgoingVersion item, long now) {
-        recent.add(item);
+        recent.add(item, now);
         List<BroadcastPeer> targets = routes.targets(self);
         targets.forEach(place -> outbox.own(place.address(), item));
         tell(item.id(), targets, now);
@@ -174,8 +174,7 @@ public final class Broadcast {
                 }
             }
             OutgoingVersion item = new OutgoingVersion(id, part);
-            // Without trees, peers request a version from its origin.
-            recent.add(routes.isDirect() ? new OutgoingVersion(id) : item);
+            recent.add(item, now);
             missing.arrived(id);
             if (!known) {
                 fresh.add(part);
@@ -194,7 +193,7 @@ public final class Broadcast {
         } else if (isKnown(id)) {
             duplicates++;
         } else {
-            recent.add(new OutgoingVersion(id));
+            recent.add(new OutgoingVersion(id), now);
             missing.arrived(id);
             effects.add(new Deliver(from, head));
             if (heads.size() < MAX_HEADS) {
@@ -213,7 +212,7 @@ public final class Broadcast {
      * the last version of an actor counts, since earlier ones may merely have left the recent versions.
      */
     private boolean wasJustFetched(VersionId id) {
-        return !routes.isDirect() && !recent.contains(id) && !holdings.holds(id.actor(), id.version() + 1);
+        return !recent.contains(id) && !holdings.holds(id.actor(), id.version() + 1);
     }
 
     /** Forwards a version and announces it. */
@@ -230,7 +229,7 @@ public final class Broadcast {
 
     private void tell(VersionId id, List<BroadcastPeer> targets, long now) {
         for (BroadcastPeer peer : routes.announced()) {
-            if (!targets.contains(peer)) {
+            if (!targets.contains(peer) && !peer.id().equals(id.actor())) {
                 digestsFor(peer.id()).add(peer.address(), id, now);
             }
         }

@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The peers to which one member sends versions and announcements. In a large cluster, these are its neighbours on the rings of its
- * region, and the far ends of its bridges. A bridge is a link between two regions. Not thread-safe.
+ * The peers to which one member sends versions and announcements. These are its neighbours on the rings of its region, and the far
+ * ends of its bridges. A bridge is a link between two regions. In a small cluster, an origin reaches all members itself. Not thread-safe.
  */
 public final class Routes {
 
@@ -47,6 +47,8 @@ public final class Routes {
         this.direct = direct || index < 0;
         if (this.direct) {
             remote.addAll(others(regions.stream().flatMap(one -> one.members().stream())));
+        }
+        if (index < 0) {
             adjacent = new int[0];
             announced = List.of();
             return;
@@ -56,7 +58,7 @@ public final class Routes {
                 .distinct()
                 .toArray();
         for (Region other : regions) {
-            if (!other.equals(region)) {
+            if (!direct && !other.equals(region)) {
                 int smaller = Math.min(region.members().size(), other.members().size());
                 int affordable = Math.max(1, smaller * BRIDGES_PER_MEMBER / (regions.size() - 1));
                 addBridge(other, Math.min(Math.min(maxBridges, smaller), affordable));
@@ -102,11 +104,6 @@ public final class Routes {
     /** Returns all peers to which this member may send without being asked. */
     public List<BroadcastPeer> peers() {
         return others(Stream.concat(announced.stream(), remote.stream()));
-    }
-
-    /** Returns whether origins send to all members directly. */
-    boolean isDirect() {
-        return direct;
     }
 
     boolean isNear(ActorId member) {

@@ -58,6 +58,7 @@ class BroadcastTest {
             assertThat(send.to()).containsExactlyInAnyOrderElementsOf(addresses(1, SMALL));
         });
         assertThat(broadcast.on(received(1, new Changes(List.of(part(1, 1, 10)))), now))
+                .filteredOn(effect -> !(effect instanceof BroadcastEffect.StartTimer))
                 .containsExactly(new Deliver(actor(1), new Changes(List.of(part(1, 1, 10)))));
     }
 
@@ -162,6 +163,7 @@ class BroadcastTest {
     void rejectsOwnVersionsFromPeers() {
         view(SMALL);
         assertThat(broadcast.on(received(1, new Changes(List.of(part(SELF, 9, 10), part(2, 1, 10)))), now))
+                .filteredOn(Deliver.class::isInstance)
                 .containsExactly(new Deliver(actor(1), new Changes(List.of(part(2, 1, 10)))));
         assertThat(broadcast.on(received(1, new VersionHead(actor(SELF), 9)), now))
                 .isEmpty();
@@ -259,12 +261,25 @@ class BroadcastTest {
     }
 
     @Test
-    void keepsNoChangesOfOthersInASmallCluster() {
+    void dropsChangesThatNobodyRequestsAnyMore() {
         view(SMALL);
+        Changes newer = new Changes(List.of(part(1, 2, 10)));
         broadcast.on(received(1, new Changes(List.of(part(1, 1, 10)))), now);
+        now += Duration.ofSeconds(6).toNanos();
+        broadcast.on(received(1, newer), now);
 
-        assertThat(sends(received(2, new Want(List.of(new VersionId(actor(1), 1))))))
-                .containsExactly(new Send(new VersionHead(actor(1), 1), List.of(address(2))));
+        Want both = new Want(List.of(new VersionId(actor(1), 1), new VersionId(actor(1), 2)));
+        assertThat(sends(received(2, both))).containsExactly(new Send(newer, List.of(address(2))));
+    }
+
+    @Test
+    void announcesInASmallClusterToOthersThanTheOrigin() {
+        view(3);
+        broadcast.on(received(1, new Changes(List.of(part(1, 1, 10)))), now);
+        now += Duration.ofSeconds(1).toNanos();
+
+        assertThat(sends(new Tick()))
+                .containsExactly(new Send(new Have(List.of(new VersionId(actor(1), 1))), List.of(address(2))));
     }
 
     @Test

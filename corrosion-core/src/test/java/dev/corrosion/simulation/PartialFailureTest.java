@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -81,6 +82,20 @@ class PartialFailureTest {
     @Test
     void aZoneDiesInManySmallRegions(@TempDir Path directory) {
         check(Failure.ZONE_DIES, new Crowd(directory, 48, 16));
+    }
+
+    /** Only the first zone reaches both others, so it must pass on their writes. */
+    @ParameterizedTest
+    @CsvSource({"3, 1", "5, 1", "12, 1", "12, 4", "24, 1"})
+    void writesGoAroundBrokenPaths(int size, int regions, @TempDir Path directory) {
+        try (Crowd crowd = new Crowd(directory, size, regions)) {
+            crowd.form();
+            Run run = new Run(crowd);
+            run.between(run.where(number -> number % 3 == 1), run.where(number -> number % 3 == 2), Link::broken);
+            run.pass(FAULT_SECONDS);
+            assertThat(run.writeP99()).isLessThanOrEqualTo(1);
+            assertThat(run.wronglyDown).isEmpty();
+        }
     }
 
     private static void check(Failure failure, Crowd crowd) {
