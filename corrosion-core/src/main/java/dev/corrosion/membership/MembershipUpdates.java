@@ -103,10 +103,10 @@ final class MembershipUpdates {
             if (passOn) {
                 outbox.tell(rumor, isUrgent(known, said));
             }
-            addAccuser(rumor);
+            addAccuser(rumor, now);
         } else if (known != null && said.incarnation() == known.incarnation()) {
             boolean urgent = suspicions.accusers(said.id()) < Suspicions.ACCUSERS;
-            if (addAccuser(rumor) && passOn) {
+            if (addAccuser(rumor, now) && passOn) {
                 outbox.tell(rumor, urgent);
             }
         }
@@ -225,12 +225,13 @@ final class MembershipUpdates {
     }
 
     /** Returns whether the accuser of a rumor is news. More than two are passed on because earlier versions wait for them. */
-    private boolean addAccuser(Rumor rumor) {
+    private boolean addAccuser(Rumor rumor, long now) {
         ActorId accuser = rumor.accuser();
         Suspicions.Case open = suspicions.of(rumor.member().id());
         if (accuser == null
                 || open == null
                 || open.accusers.contains(accuser)
+                || wasCutOff(accuser, now)
                 || open.accusers.size()
                         >= Math.max(Suspicions.ACCUSERS, 1 + config.options().confirmations())) {
             return false;
@@ -242,6 +243,14 @@ final class MembershipUpdates {
             report(before, rumor.member());
         }
         return true;
+    }
+
+    /** After a partition, the other side goes on accusing healthy members until its links to them work again. */
+    private boolean wasCutOff(ActorId accuser, long now) {
+        MemberRecord member = members.get(accuser);
+        long longestSuspicion = config.options().suspicionStretch() * config.suspicionNanos(members.clusterSize());
+        return (member != null && suspicions.shown(member).state() != Member.State.ALIVE)
+                || suspicions.hasRefutedAfter(accuser, now - longestSuspicion);
     }
 
     private void startTimer(ActorId suspect, Suspicions.Case open, long due, long now) {

@@ -2,7 +2,6 @@ package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.MembershipOptions;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.membership.SwimPacket.Ack;
 import dev.corrosion.protocol.membership.SwimPacket.Nack;
@@ -29,8 +28,8 @@ final class Prober {
     /** One direct attempt, one with a few helpers, and two with many. With half of all packets lost, one probe in a thousand then fails. */
     private static final int ATTEMPTS = 4;
 
-    /** Probes at a time: twice the neighbours of the largest full mesh. */
-    private static final int MAX_PROBES = 2 * MembershipOptions.SMALL;
+    /** Probes at a time. A node that has missed the deaths of most of 800 members then checks them in five turns. */
+    private static final int MAX_PROBES = 128;
 
     /** Members probed after each failure by a node that has lost two thirds of its neighbours. With four fifths dead, its search then triples in each round. */
     private static final int SEARCH_WIDTH = 4;
@@ -43,6 +42,8 @@ final class Prober {
         private final Set<ActorId> nacks = new LinkedHashSet<>();
         private int attempts;
         private long attemptNanos;
+
+        /** Whether the target has been asked to refute by way of all members. */
         private boolean announced;
 
         /** Whether any member has sent a packet meanwhile. If none has, this node may be the one that is cut off. */
@@ -154,6 +155,7 @@ final class Prober {
                 && probes.size() < MAX_PROBES
                 && (health.congestion() == 1 || neighbours.contains(target.id()))) {
             Probe probe = new Probe(++numbers, target, now);
+            probe.announced = suspicions.isOverdue(target.id(), now);
             probes.put(target.id(), probe);
             attempt(probe, now);
         }

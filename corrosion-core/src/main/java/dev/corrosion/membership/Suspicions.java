@@ -78,6 +78,12 @@ final class Suspicions {
         return open != null && open.confirmed;
     }
 
+    /** Returns whether a suspect has had its time to refute. */
+    boolean isOverdue(ActorId member, long now) {
+        Case open = cases.get(member);
+        return open != null && now - open.began >= open.timeout;
+    }
+
     boolean isAccusedBy(ActorId member, ActorId accuser) {
         Case open = cases.get(member);
         return open != null && open.accusers.contains(accuser);
@@ -104,6 +110,11 @@ final class Suspicions {
 
     void refuted(ActorId id, long now) {
         credits.put(id, new Credit(refutations(id, now) + 1, now));
+    }
+
+    boolean hasRefutedAfter(ActorId id, long time) {
+        Credit credit = credits.get(id);
+        return credit != null && credit.at() - time > 0;
     }
 
     /** Returns the weighted number of recent refutations. */

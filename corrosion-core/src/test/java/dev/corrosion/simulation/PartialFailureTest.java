@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PartialFailureTest {
 
     private static final Duration STEP = Duration.ofMillis(100);
+    private static final Duration LINKS_OF_START_CLOSED = Duration.ofSeconds(35);
     private static final int STEPS_PER_WRITE = 10;
     private static final int FAULT_SECONDS = 20;
 
@@ -98,10 +99,30 @@ class PartialFailureTest {
         }
     }
 
+    /**
+     * The zone that was cut off is still accusing healthy members when its packets get through again. After three seconds, a large cluster has
+     * not yet noticed the loss of all those accusers, so it believes a few of them until the refutation arrives.
+     */
+    @ParameterizedTest
+    @CsvSource({"12, 1, 0", "12, 2, 0", "12, 3, 0", "48, 3, 2", "48, 8, 0"})
+    void aShortPartitionHeals(int size, int seconds, int suspects, @TempDir Path directory) {
+        try (Crowd crowd = new Crowd(directory, size, 1)) {
+            crowd.form();
+            crowd.world.run(LINKS_OF_START_CLOSED);
+            Run run = new Run(crowd);
+            run.between(run.failing(number -> number % 3 == 2), run.healthy, Link::broken);
+            run.pass(seconds);
+            run.heal();
+            run.pass(5);
+            assertThat(run.wronglyDown).isEmpty();
+            assertThat(run.mostSuspects).as("suspects").isLessThanOrEqualTo(suspects);
+        }
+    }
+
     private static void check(Failure failure, Crowd crowd) {
         try (crowd) {
             crowd.form();
-            crowd.world.run(Duration.ofSeconds(35)); // the links of the start close
+            crowd.world.run(LINKS_OF_START_CLOSED);
             Run run = new Run(crowd);
             double down = run.kill(run.cause(failure));
             double write = run.writeP99();
@@ -188,8 +209,7 @@ class PartialFailureTest {
                 world.run(Duration.ofSeconds(FAULT_SECONDS));
             }
             if (failure == Failure.PARTITION || failure == Failure.FLAPPING) {
-                world.links.heal();
-                until(() -> all.stream().allMatch(Crowd.seesExactly(all)));
+                heal();
             }
             return failing(
                     switch (failure) {
@@ -197,6 +217,11 @@ class PartialFailureTest {
                         case MOST_DIE -> number -> number >= Math.max(3, all.size() / 5);
                         default -> number -> number == 9;
                     });
+        }
+
+        void heal() {
+            world.links.heal();
+            until(() -> all.stream().allMatch(Crowd.seesExactly(all)));
         }
 
         private void pause(Machine machine, int first, int millis, int period, int times) {
