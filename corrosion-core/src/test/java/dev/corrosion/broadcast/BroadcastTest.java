@@ -213,6 +213,7 @@ class BroadcastTest {
                 .isEqualTo(new Have(List.of(new VersionId(actor(1), 1)))));
         List<BroadcastPeer> expected = new ArrayList<>(routes(LARGE).announced());
         expected.removeAll(routes(LARGE).targets(actor(1)));
+        expected.removeIf(peer -> peer.id().equals(actor(1)));
         assertThat(announced.stream().flatMap(send -> send.to().stream()))
                 .containsExactlyElementsOf(
                         expected.stream().map(BroadcastPeer::address).toList());
