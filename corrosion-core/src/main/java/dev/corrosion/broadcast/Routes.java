@@ -106,8 +106,9 @@ public final class Routes {
         return others(Stream.concat(announced.stream(), remote.stream()));
     }
 
+    /** Returns whether a member shares trees with this one. Only trees need quick announcements, since a dead member cuts off a whole branch. */
     boolean isNear(ActorId member) {
-        return region.contains(member);
+        return !direct && region.contains(member);
     }
 
     /** Returns the peers that get the versions of an origin from this member. Only the origin's region uses its bridges. */

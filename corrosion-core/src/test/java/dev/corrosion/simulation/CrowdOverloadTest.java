@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CrowdOverloadTest {
 
     private static final int SIZE = Tier.choose(24, 100);
+    private static final int HELPERS_OF_A_PROBE = 8;
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final int MAX_STALL_MILLIS = 1000;
     private static final Duration BETWEEN_STALLS = Duration.ofMillis(20);
@@ -80,7 +81,7 @@ class CrowdOverloadTest {
         // Until a node notices its own stalls, its probe may ask helpers that have no link to the target.
         softly.assertThat(crowd.load().minus(before).handshakes())
                 .as("handshakes with and after %s", shortage)
-                .isLessThanOrEqualTo(SIZE / 10);
+                .isLessThanOrEqualTo(Math.max(HELPERS_OF_A_PROBE, SIZE / 10));
         softly.assertThat(crowd.memberEvents("down"))
                 .as("members down with %s", shortage)
                 .isZero();

@@ -8,6 +8,10 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.node.SimulatedNode;
+import dev.corrosion.protocol.Wire;
+import dev.corrosion.protocol.broadcast.Changes;
+import dev.corrosion.protocol.broadcast.Have;
+import dev.corrosion.protocol.message.Message;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,11 +107,13 @@ class WorkTest {
         events.clear();
         int writes = 200;
         Duration interval = Duration.ofMillis(50);
-        long[] frames = {0};
+        List<Message> frames = new ArrayList<>();
         world.watch(new Invariant() {
             @Override
             public void sent(Delivery delivery) {
-                frames[0] += delivery.kind() == Delivery.Kind.FRAME ? 1 : 0;
+                if (delivery.kind() == Delivery.Kind.FRAME) {
+                    frames.add(Wire.decode(delivery.payload()));
+                }
             }
         });
 
@@ -122,12 +128,17 @@ class WorkTest {
 
         assertThat(events).hasSize(writes);
         assertThat(to.database().snapshots).isEqualTo(snapshots);
-        assertThat(frames[0]).isEqualTo((long) writes * (MACHINES - 1));
+        assertThat(frames).filteredOn(Changes.class::isInstance).hasSize(writes * (MACHINES - 1));
+        // Receivers announce several versions in one frame, and nobody needs to request one.
+        assertThat(frames)
+                .filteredOn(frame -> !(frame instanceof Changes))
+                .hasOnlyElementsOfType(Have.class)
+                .hasSizeLessThan(writes * (MACHINES - 1));
         // writer, flush, event loop
         assertThat(Steps.of(from).each(start[0], idle[0], writes)).isEqualTo(new Steps(3, 1, 1));
         // transport, event loop (one thread with QUIC), writer, subscriptions, writer of the journal, its flush,
-        // subscriber
-        assertThat(Steps.of(to).each(start[1], idle[1], writes)).isEqualTo(new Steps(7, 2, 1));
+        // subscriber; afterwards two for the announcements that it sends and receives
+        assertThat(Steps.of(to).each(start[1], idle[1], writes)).isEqualTo(new Steps(9, 2, 1));
     }
 
     @Test
