@@ -129,6 +129,11 @@ abstract class BorrowedConnection {
         }
     }
 
+    /** Notes the thread that will end the transaction, after another thread has run a statement in it. */
+    final void returnTo(Thread owner) {
+        lastUser = owner;
+    }
+
     /** Prepares a statement, which is closed at the end at the latest. Call it within {@link #use}. */
     final PreparedStatement prepare(Connection driver, String sql) throws SQLException {
         PreparedStatement prepared = createStatement(driver, sql);

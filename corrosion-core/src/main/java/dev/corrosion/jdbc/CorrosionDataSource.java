@@ -24,6 +24,10 @@ final class CorrosionDataSource implements DataSource {
         this.options = options;
     }
 
+    boolean belongsTo(DataSources sources) {
+        return node == sources;
+    }
+
     @Override
     public Connection getConnection() throws SQLException {
         return JdbcConnection.open(node, share, options);

@@ -1,19 +1,26 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.store.Database;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.scheduler.Scheduler;
 
 /** Resources shared by all data sources of a node: the connection limit, the readers and the writer. Thread-safe. */
@@ -27,11 +34,14 @@ public final class DataSources implements AutoCloseable {
     /** Maximum number of open connections. An idle one uses no other resource. */
     static final int MAX_CONNECTIONS = 256;
 
+    private static final Logger log = LoggerFactory.getLogger(DataSources.class);
+
     private final TransactionRunner transactions;
     private final JdbcReaderPool readers;
     private final WriterStatementCache cache = new WriterStatementCache();
     private final Semaphore connections = new Semaphore(MAX_CONNECTIONS, true);
-    private final Set<BorrowedWriter> writing = ConcurrentHashMap.newKeySet();
+    private final Map<BorrowedWriter, JdbcConnection> writing = new ConcurrentHashMap<>();
+    private final AtomicBoolean warnedOfEarlyCommit = new AtomicBoolean();
     private final Runnable onRead;
     private final BooleanSupplier urgent;
     private final Scheduler timer = Pool.scheduler("corrosion-jdbc", 1);
@@ -58,10 +68,49 @@ public final class DataSources implements AutoCloseable {
         return new CorrosionDataSource(this, options);
     }
 
-    /** Returns whether the thread has an open transaction that writes. Another write by it would deadlock. */
-    public boolean isWriting(Thread thread) {
-        return writing.stream()
-                .anyMatch(borrowed -> borrowed.isOpen() && borrowed.lastUser().equals(thread));
+    /**
+     * Prepares a write of this thread; see {@link OpenTransaction#commitEarly}. Returns false if the thread still has an open
+     * transaction that writes, with which the write would deadlock.
+     */
+    public boolean releaseWriter() {
+        for (Map.Entry<BorrowedWriter, JdbcConnection> entry : writing.entrySet()) {
+            BorrowedWriter borrowed = entry.getKey();
+            if (borrowed.isOpen() && borrowed.lastUser().equals(Thread.currentThread())) {
+                entry.getValue().commitEarly();
+                return !borrowed.isOpen();
+            }
+        }
+        return true;
+    }
+
+    void warnOfEarlyCommit() {
+        if (warnedOfEarlyCommit.compareAndSet(false, true)) {
+            log.warn(
+                    "Committed the calls of CorrosionTemplate in an open transaction early, so a rollback will not undo them."
+                            + " The transaction waits for a write that cannot take part in it: an Acknowledgement, await,"
+                            + " Corrosion.write, REQUIRES_NEW or NOT_SUPPORTED. Move that call out of the transaction, or"
+                            + " pass all statements to one execute(statements...). Further early commits are not logged",
+                    new CorrosionException("the call that needed the commit"));
+        }
+    }
+
+    /** See {@link dev.corrosion.internal.NodeInternals#transaction}. */
+    public @Nullable OpenTransaction transaction(
+            DataSource source, Supplier<Connection> connection, TransactionRunner.Part part) {
+        try {
+            return owns(source) ? connection.get().unwrap(JdbcConnection.class).joined(part) : null;
+        } catch (SQLException e) {
+            throw new CorrosionException("cannot take part in the open transaction: " + e.getMessage(), e);
+        }
+    }
+
+    private boolean owns(DataSource source) {
+        try {
+            return source.isWrapperFor(CorrosionDataSource.class)
+                    && source.unwrap(CorrosionDataSource.class).belongsTo(this);
+        } catch (SQLException | RuntimeException e) {
+            return false; // the DataSource of another database need not support the question
+        }
     }
 
     /** Counts an open connection; {@link #connectionClosed} must follow. */
@@ -98,17 +147,18 @@ public final class DataSources implements AutoCloseable {
      * @param restriction null if the transaction may change all tables
      * @throws SQLException on a timeout, or if nothing can be written
      */
-    BorrowedConnection borrowWriter(DataSourceOptions options, @Nullable ApplicationWrites restriction)
+    BorrowedConnection borrowWriter(
+            JdbcConnection borrower, DataSourceOptions options, @Nullable ApplicationWrites restriction)
             throws SQLException {
         requireOpen();
-        if (isWriting(Thread.currentThread())) {
+        if (!releaseWriter()) {
             throw SqlExceptions.unavailable(
                     "this thread has an open transaction on another connection and would wait for itself: end that"
                             + " transaction first, or write within it (no REQUIRES_NEW inside a transaction that"
                             + " writes)");
         }
         BorrowedWriter borrowed = new BorrowedWriter(options, cache, urgent, writing::remove);
-        writing.add(borrowed);
+        writing.put(borrowed, borrower);
         if (closed) {
             borrowed.revoke(SqlExceptions::nodeClosed);
             throw SqlExceptions.nodeClosed();
@@ -164,7 +214,7 @@ public final class DataSources implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        for (BorrowedWriter borrowed : writing) {
+        for (BorrowedWriter borrowed : writing.keySet()) {
             borrowed.revoke(SqlExceptions::nodeClosed);
         }
         readers.close();

@@ -1,6 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.WriteException;
 import dev.corrosion.internal.access.ApplicationWrites;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -52,6 +53,12 @@ final class JdbcConnection extends ProxyHandler {
     private volatile @Nullable BorrowedConnection transaction;
 
     private int savepoints;
+
+    /** Whether a transaction has ended since autocommit was last set. Frameworks run their callbacks after a commit in this state. */
+    private boolean completed;
+
+    private boolean onlyTemplate;
+    private @Nullable JoinedTransaction joined;
 
     private JdbcConnection(DataSources node, ReaderShare share, DataSourceOptions options, ReentrantLock lock) {
         super(lock);
@@ -182,6 +189,7 @@ final class JdbcConnection extends ProxyHandler {
             commit();
         }
         autoCommit = wanted;
+        completed = false;
     }
 
     private void setReadOnly(boolean wanted) throws SQLException {
@@ -221,8 +229,59 @@ final class JdbcConnection extends ProxyHandler {
             throw new SQLException(what + "() cannot be called in autocommit mode", "25000");
         }
         BorrowedConnection ending = transaction;
-        transaction = null;
+        complete();
         return ending;
+    }
+
+    private void complete() {
+        transaction = null;
+        completed = true;
+        if (joined != null) {
+            joined.end();
+            joined = null;
+        }
+    }
+
+    /** Returns the open transaction for the template, even before its first statement. */
+    @Nullable JoinedTransaction joined(TransactionRunner.Part part) {
+        lock.lock();
+        try {
+            if (joined == null && !autoCommit && (!completed || hasBegun())) {
+                joined = new JoinedTransaction(this, part, readOnly);
+            }
+            return joined;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    boolean hasBegun() {
+        return transaction != null;
+    }
+
+    BorrowedConnection borrowForTemplate() throws SQLException {
+        requireOpen();
+        boolean alone = onlyTemplate || !hasBegun();
+        BorrowedConnection running = transaction(options);
+        onlyTemplate = alone;
+        return running;
+    }
+
+    /** See {@link JoinedTransaction#commitEarly}. */
+    void commitEarly() {
+        lock.lock();
+        try {
+            BorrowedConnection running = transaction;
+            if (running != null && onlyTemplate && !readOnly) {
+                running.commit();
+                transaction = null;
+                node.warnOfEarlyCommit();
+            }
+        } catch (SQLException e) {
+            throw new WriteException(String.valueOf(e.getMessage()), -1, e);
+        } finally {
+            lock.unlock();
+        }
     }
 
     private Savepoint setSavepoint(@Nullable String name) throws SQLException {
@@ -265,7 +324,7 @@ final class JdbcConnection extends ProxyHandler {
         DataSourceOptions limited = optionsWith(timeoutSeconds);
         return borrowForStatement(
                 sql.writes()
-                        ? node.borrowWriter(limited, restriction)
+                        ? node.borrowWriter(this, limited, restriction)
                         : node.borrowReader(false, share.ofStatement, limited));
     }
 
@@ -295,11 +354,12 @@ final class JdbcConnection extends ProxyHandler {
     }
 
     private BorrowedConnection transaction(DataSourceOptions limited) throws SQLException {
+        onlyTemplate = false;
         BorrowedConnection running = transaction;
         if (running == null) {
             running = readOnly
                     ? node.borrowReader(true, share.ofTransaction, limited)
-                    : node.borrowWriter(limited, restriction);
+                    : node.borrowWriter(this, limited, restriction);
             transaction = running;
             requireStillOpen(running);
         }
@@ -346,7 +406,7 @@ final class JdbcConnection extends ProxyHandler {
                 done(borrowed);
             }
         } finally {
-            transaction = null;
+            complete();
             statementConnections.forEach(this::failed);
             node.connectionClosed();
         }

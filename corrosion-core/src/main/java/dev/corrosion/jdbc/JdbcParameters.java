@@ -1,9 +1,10 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.CorrosionException;
+import dev.corrosion.Statement;
+import dev.corrosion.sql.ParameterBinder;
 import dev.corrosion.sql.SqlValues;
-import dev.corrosion.sql.ValueClass;
 import dev.corrosion.store.sqlite.SizeLimits;
-import dev.corrosion.values.internal.Writers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -21,13 +22,10 @@ import java.sql.SQLXML;
 import java.sql.Time;
 import java.time.Instant;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.Calendar;
 import java.util.Date;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.UUID;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,27 +34,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class JdbcParameters {
 
-    /** Values by index, as SQLite stores them, except a {@link BigDecimal} that no SQLite number equals. */
-    private Map<Integer, @Nullable Object> values = new TreeMap<>();
+    private static final ParameterBinder BINDER = new ParameterBinder(JdbcParameters::likeDriver, JdbcParameters::text);
 
-    private Set<Integer> uuids = new TreeSet<>();
-
-    /** Returns the indexes of the parameters that are UUIDs. */
-    Set<Integer> uuids() {
-        return uuids;
-    }
+    /** Value of parameter n at index n - 1. */
+    private final List<@Nullable Object> values = new ArrayList<>();
 
     /** Stores the argument of a setter of {@link PreparedStatement}. */
     void set(Method setter, @Nullable Object[] args) throws SQLException {
         int index = ProxyHandler.argument(args, 0, Integer.class);
-        Object value = args.length > 1 && !setter.getName().equals("setNull") ? plain(index, args[1]) : null;
-        uuids.remove(index);
-        if (value instanceof UUID) {
-            uuids.add(index);
+        Object value = args.length > 1 && !setter.getName().equals("setNull") ? args[1] : null;
+        if (index < 1 || index > ParameterBinder.MAX_VALUES) {
+            throw new SQLException(
+                    "the index of a parameter must be from 1 to " + ParameterBinder.MAX_VALUES + ": " + index, "07009");
         }
         if (value instanceof InputStream stream) {
             byte[] bytes = read(stream, length(args));
-            values.put(
+            put(
                     index,
                     switch (setter.getName()) {
                         case "setAsciiStream" -> new String(bytes, StandardCharsets.US_ASCII);
@@ -64,39 +57,47 @@ final class JdbcParameters {
                         default -> bytes;
                     });
         } else if (value instanceof Reader reader) {
-            values.put(index, read(reader, length(args)));
+            put(index, read(reader, length(args)));
         } else if (value instanceof Blob blob) {
-            values.put(index, blob.getBytes(1, requireFits(blob.length())));
+            put(index, blob.getBytes(1, requireFits(blob.length())));
         } else if (value instanceof Clob clob) {
-            values.put(index, clob.getSubString(1, requireFits(clob.length())));
+            put(index, clob.getSubString(1, requireFits(clob.length())));
         } else if (value instanceof SQLXML xml) {
-            values.put(index, xml.getString());
+            put(index, xml.getString());
         } else {
             // The target type of setObject is ignored: each Java class has one form.
             Calendar calendar = args.length > 2 && args[2] instanceof Calendar given ? given : null;
-            values.put(index, stored(index, value, calendar));
+            put(index, snapshot(index, value, calendar));
         }
     }
 
-    private static @Nullable Object plain(int index, @Nullable Object value) throws SQLException {
-        try {
-            return ValueClass.plain(value);
-        } catch (IllegalArgumentException e) {
-            throw new SQLDataException("parameter " + index + ": " + e.getMessage(), "22000", e);
+    private void put(int index, @Nullable Object value) {
+        while (values.size() < index) {
+            values.add(null);
         }
+        values.set(index - 1, value);
     }
 
-    private static @Nullable Object stored(int index, @Nullable Object value, @Nullable Calendar calendar)
+    /** Accepts two numbers that a {@link dev.corrosion.Statement} refuses: NaN as NULL, and integers beyond 64 bits. */
+    private static @Nullable Object likeDriver(Object value) {
+        if ((value instanceof Double real && real.isNaN()) || (value instanceof Float small && small.isNaN())) {
+            return null;
+        }
+        return value instanceof BigInteger integer && integer.bitLength() >= Long.SIZE
+                ? new BigDecimal(integer)
+                : value;
+    }
+
+    /** Stores other types as their text, like the driver, unless they have none. */
+    private static @Nullable Object text(Object value) {
+        String text = value.toString();
+        return value instanceof Array || text.startsWith(value.getClass().getName() + "@")
+                ? SqlValues.stored(value)
+                : text;
+    }
+
+    private static @Nullable Object snapshot(int index, @Nullable Object value, @Nullable Calendar calendar)
             throws SQLException {
-        if (value instanceof Double || value instanceof Float) {
-            return ((Number) value).doubleValue(); // NaN becomes NULL, like in the driver
-        }
-        if (value instanceof BigInteger integer && integer.bitLength() >= Long.SIZE) {
-            return new BigDecimal(integer);
-        }
-        if (value instanceof BigDecimal decimal && !Writers.isExact(decimal)) {
-            return decimal;
-        }
         if (calendar != null && (value instanceof java.sql.Date || value instanceof Time)) {
             ZonedDateTime zoned =
                     millis((Date) value).atZone(calendar.getTimeZone().toZoneId());
@@ -105,12 +106,9 @@ final class JdbcParameters {
                     : zoned.toLocalDate().toString();
         }
         try {
-            return SqlValues.stored(value);
+            return BINDER.snapshot(value);
         } catch (IllegalArgumentException e) {
-            if (value == null || value.getClass().isArray() || value instanceof Array) {
-                throw new SQLDataException("parameter " + index + ": " + e.getMessage(), "22000", e);
-            }
-            return value.toString();
+            throw new SQLDataException("parameter " + index + ": " + e.getMessage(), "22000", e);
         }
     }
 
@@ -121,54 +119,25 @@ final class JdbcParameters {
     }
 
     void setString(int index, String value) {
-        values.put(index, value);
+        put(index, value);
     }
 
     void clear() {
-        uuids.clear();
         values.clear();
     }
 
-    /** Returns a copy of the current values. */
-    JdbcParameters copy() {
-        JdbcParameters copy = new JdbcParameters();
-        copy.values = new TreeMap<>(values);
-        copy.uuids = new TreeSet<>(uuids);
-        return copy;
-    }
-
-    /**
-     * Binds the values.
-     *
-     * @param sql SQL from which the statement was prepared
-     */
-    void bind(PreparedStatement statement, JdbcSql sql) throws SQLException {
-        for (Map.Entry<Integer, @Nullable Object> entry : values.entrySet()) {
-            int index = entry.getKey();
-            Object value = entry.getValue();
-            try {
-                SqlValues.bindStored(
-                        statement, index, value instanceof BigDecimal decimal ? inexact(decimal, index, sql) : value);
-            } catch (IllegalArgumentException e) {
-                throw new SQLDataException(e.getMessage(), "22000", e);
-            }
+    /** Returns the statement with the current values. */
+    StatementExecution.BoundStatement bind(JdbcSql sql) throws SQLException {
+        if (ParameterBinder.areSimple(values)) {
+            return new StatementExecution.BoundStatement(sql, new ArrayList<>(values));
         }
-    }
-
-    /**
-     * Converts a decimal with more digits than SQLite's numbers have. Where it is stored, it is bound as text, which a
-     * text column keeps and other columns convert to a number. Where it is compared or calculated with, it is bound as
-     * the nearest number, since SQLite sorts every text after every number.
-     */
-    private static @Nullable Object inexact(BigDecimal decimal, int index, JdbcSql sql) throws SQLException {
-        if (AssignedParameters.of(sql.text()).contains(index)) {
-            return decimal.toString();
+        try {
+            Statement bound = BINDER.bindByIndex(sql.text(), values);
+            return new StatementExecution.BoundStatement(
+                    new JdbcSql(bound.sql(), sql.writes(), sql.inserts()), bound.parameters());
+        } catch (IllegalArgumentException | CorrosionException e) {
+            throw new SQLDataException(e.getMessage(), "22000", e);
         }
-        double nearest = decimal.doubleValue();
-        if (Double.isInfinite(nearest)) {
-            throw new SQLDataException("parameter " + index + ": the number is too large for SQLite", "22003");
-        }
-        return nearest;
     }
 
     private static long length(@Nullable Object[] args) {

@@ -6,7 +6,6 @@ import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SingleStatement;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.StatementRules;
-import dev.corrosion.sql.UuidConditions;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLSyntaxErrorException;
@@ -152,13 +151,5 @@ record JdbcSql(String text, boolean writes, boolean inserts) {
 
     private static SQLException unsupported(String message) {
         return new SQLFeatureNotSupportedException(message, "0A000");
-    }
-
-    /**
-     * Returns the statement with conditions that match these parameters in either form of a UUID; see
-     * {@link UuidConditions}.
-     */
-    JdbcSql withUuidForms(Set<Integer> uuids) {
-        return uuids.isEmpty() ? this : new JdbcSql(UuidConditions.matchBothForms(text, uuids), writes, inserts);
     }
 }

@@ -190,8 +190,7 @@ final class JdbcStatement extends ProxyHandler {
         keys = new GeneratedKeys(args.length > 1 ? GeneratedKeys.wanted(args[1]) : wantedKeys);
         JdbcSql sql = prepared == null || args.length > 0 ? textOf(args) : prepared;
         StatementExecution started = new StatementExecution(this, sql);
-        started.run(
-                new StatementExecution.BoundStatement(sql.withUuidForms(parameters.uuids()), parameters), kind, keys);
+        started.run(parameters.bind(sql), kind, keys);
         execution = started;
         return started;
     }
@@ -211,7 +210,7 @@ final class JdbcStatement extends ProxyHandler {
         if (batch.size() == MAX_BATCH) {
             throw new SQLException("the batch is full with " + MAX_BATCH + " entries: execute it before you add more");
         }
-        batch.add(new StatementExecution.BoundStatement(sql.withUuidForms(parameters.uuids()), parameters.copy()));
+        batch.add(parameters.bind(sql));
     }
 
     private long[] executeBatch() throws SQLException {

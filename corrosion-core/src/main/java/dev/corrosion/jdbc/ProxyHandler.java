@@ -47,7 +47,7 @@ abstract class ProxyHandler implements InvocationHandler {
             case "hashCode" -> System.identityHashCode(proxy);
             case "toString" -> toString();
             case "isWrapperFor" -> isInstance(proxy, args[0]);
-            case "unwrap" -> unwrap(proxy, args[0]);
+            case "unwrap" -> getClass().equals(args[0]) ? this : unwrap(proxy, args[0]);
             default -> isConcurrent(method.getName()) ? call(proxy, method, args) : locked(proxy, method, args);
         };
     }

@@ -1,10 +1,12 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;
 import java.sql.ParameterMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
+import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -22,7 +24,16 @@ final class StatementExecution implements JdbcResultSet.Owner {
     }
 
     /** Statement with its parameters. */
-    record BoundStatement(JdbcSql sql, JdbcParameters parameters) {}
+    record BoundStatement(JdbcSql sql, List<@Nullable Object> values) {
+
+        void bind(PreparedStatement prepared) throws SQLException {
+            try {
+                SqlValues.bindAll(prepared, 1, values);
+            } catch (IllegalArgumentException e) {
+                throw new SQLDataException(e.getMessage(), "22000", e);
+            }
+        }
+    }
 
     private final JdbcStatement statement;
     private final JdbcConnection connection;
@@ -72,7 +83,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
         open = prepared;
         prepares = text;
         prepared.setLargeMaxRows(statement.maxRows());
-        entry.parameters().bind(prepared, entry.sql());
+        entry.bind(prepared);
         if (kind == Kind.QUERY) {
             return prepared.executeQuery();
         }
@@ -110,7 +121,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
 
     private long runOne(BorrowedConnection current, Connection driver, BoundStatement entry, GeneratedKeys keys)
             throws SQLException {
-        // All entries of a prepared statement have the same text, which is prepared once.
+        // The entries of a prepared statement mostly have the same text, which is prepared once.
         String own = entry.sql().text();
         boolean same = entry.sql().equals(sql);
         PreparedStatement prepared = open;
@@ -123,7 +134,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
             }
         }
         prepared.clearParameters();
-        entry.parameters().bind(prepared, entry.sql());
+        entry.bind(prepared);
         long count = prepared.execute() ? read(prepared, keys, !text.equals(own)) : prepared.getLargeUpdateCount();
         if (!same) {
             current.releaseStatement(text, prepared);

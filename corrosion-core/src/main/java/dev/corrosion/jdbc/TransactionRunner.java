@@ -1,8 +1,11 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.Statement;
+import dev.corrosion.WriteResult;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,6 +21,12 @@ public interface TransactionRunner {
 
         /** Gets the replicated tables that it has changed, before the commit. An exception rolls back everything. */
         default void check(Set<String> tables) {}
+    }
+
+    /** Runs statements in the transaction of a {@link Body}, which waits for them. */
+    @FunctionalInterface
+    interface Part {
+        WriteResult run(Connection connection, List<Statement> statements);
     }
 
     /**

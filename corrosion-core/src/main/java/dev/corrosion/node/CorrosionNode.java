@@ -25,6 +25,7 @@ import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.internal.NodeInternals;
+import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.jdbc.DataSources;
@@ -55,6 +56,7 @@ import dev.corrosion.store.Database;
 import dev.corrosion.store.sqlite.Statements;
 import dev.corrosion.subscription.Subscriptions;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -70,6 +72,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -251,7 +254,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         if (statements.isEmpty()) {
             throw new WriteException("a transaction needs at least one statement", -1, null);
         }
-        if (dataSources.isWriting(Thread.currentThread())) {
+        if (!dataSources.releaseWriter()) {
             throw new WriteException(
                     "this thread has a JDBC transaction open and would wait for itself: write in that transaction, or"
                             + " after it",
@@ -259,6 +262,16 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
                     null);
         }
         return replication.writer().write(statements);
+    }
+
+    @Override
+    public @Nullable OpenTransaction transaction(DataSource source, Supplier<Connection> connection) {
+        return dataSources.transaction(source, connection, replication.writer()::writePart);
+    }
+
+    @Override
+    public void releaseWriter() {
+        dataSources.releaseWriter();
     }
 
     @Override

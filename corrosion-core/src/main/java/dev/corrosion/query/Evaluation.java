@@ -177,7 +177,7 @@ public final class Evaluation {
             return List.of();
         }
         try {
-            return kept.update(snapshot, changed);
+            return kept.update(snapshot, changed.size() > run.maxSingleQueries() ? changed.whole() : changed);
         } catch (CannotFollow e) {
             if (plan instanceof RerunPlan) {
                 throw e;
@@ -207,6 +207,11 @@ public final class Evaluation {
 
     Plan plan() {
         return plan;
+    }
+
+    /** Returns the query with numbered parameters. */
+    public String sql() {
+        return run.lists().restore(analysis.sql());
     }
 
     /** Returns the parameters of the query as SQLite stores them. */

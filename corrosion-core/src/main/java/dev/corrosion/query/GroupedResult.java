@@ -175,7 +175,7 @@ final class GroupedResult implements KeptResult {
         int most = plan.indexed()
                 ? Math.max(ALWAYS_BY_INDEX, groups.size() / PART)
                 : Math.max(ALWAYS_BY_GROUP, groups.size() / PART_WITHOUT_INDEX);
-        if (steps.size() > most) {
+        if (steps.size() > Math.min(most, run.maxSingleQueries())) {
             run.each(snapshot, plan.all(), List.of(), row -> {
                 Step step = steps.get(key(values(row)));
                 if (step != null) {

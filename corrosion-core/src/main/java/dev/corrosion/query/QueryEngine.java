@@ -4,20 +4,17 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.internal.BoundedMap;
+import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.query.plan.DatabaseSchema;
+import dev.corrosion.query.plan.LongLists;
 import dev.corrosion.query.plan.QueryAnalysis;
 import dev.corrosion.sql.SqlTokenizer;
-import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.ResultBytes;
 import dev.corrosion.store.sqlite.Statements;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,7 +71,7 @@ public final class QueryEngine {
                             : 0));
             made = QueryAnalysis.of(connection, schema, query);
         }
-        if (query.sql().length() > PreparedStatements.MAX_KEPT_LENGTH) {
+        if (query.sql().length() > PreparedStatements.MAX_KEPT_LENGTH || LongLists.isShortened(query.sql())) {
             return made;
         }
         synchronized (this) {
@@ -102,21 +99,41 @@ public final class QueryEngine {
      * @throws CorrosionException as {@link #analyze}, or if the parameters do not match
      */
     public Evaluation evaluation(Connection connection, Statement query) throws SQLException {
-        QueryAnalysis analysis = analyze(connection, query);
-        List<@Nullable Object> values =
-                sqliteValues(connection, Statements.requireQuery(query).parameters());
+        Analyzed analyzed = bindAndAnalyze(connection, query);
+        QueryAnalysis analysis = analyzed.analysis();
+        List<@Nullable Object> values = analyzed.query().parameters();
         if (analysis.readsClock(values)) {
             throw new CorrosionException(
                     "a parameter is 'now' and the query calls a function of time, so its result may"
                             + " change without any row having changed; give the time itself");
         }
         return new Evaluation(
-                this, query, analysis, new QueryRun(statements, values, maxRows, maxBytes, new HeapMeter()));
+                this,
+                analyzed.query(),
+                analysis,
+                new QueryRun(statements, analyzed.lists(), values, maxRows, maxBytes, new HeapMeter()));
     }
 
     /** Describes the plan of a query; fails as {@link #analyze}. */
     public SubscriptionPlan explain(Connection connection, Statement query) throws SQLException {
-        return analyze(connection, query).explain(connection, catalog(connection));
+        return bindAndAnalyze(connection, query).analysis().explain(connection, catalog(connection));
+    }
+
+    /** @param query the query with SQLite's values and shortened lists */
+    private record Analyzed(Statement query, LongLists lists, QueryAnalysis analysis) {}
+
+    private Analyzed bindAndAnalyze(Connection connection, Statement query) throws SQLException {
+        try {
+            Statement bound = Statements.requireQuery(query);
+            LongLists lists = LongLists.of(bound.sql());
+            Statement shortened = new Statement(lists.shortSql(), bound.parameters(), Map.of());
+            return new Analyzed(shortened, lists, analyze(connection, shortened));
+        } catch (HeapFullException e) {
+            throw e;
+        } catch (CorrosionException e) {
+            QueryAnalysis.check(connection, query.sql()); // fails with the position in the user's own text
+            throw e;
+        }
     }
 
     StatementCache statements() {
@@ -140,22 +157,5 @@ public final class QueryEngine {
 
     long schemaVersion(Connection connection) throws SQLException {
         return Objects.requireNonNull(statements.of(connection).number("PRAGMA schema_version"));
-    }
-
-    /** Returns the values as SQLite stores them: an Integer becomes a Long, a time its text. */
-    private List<@Nullable Object> sqliteValues(Connection connection, List<@Nullable Object> values)
-            throws SQLException {
-        List<@Nullable Object> converted = new ArrayList<>(values.size());
-        if (!values.isEmpty()) {
-            PreparedStatement select = statements.get(connection, "SELECT ?1");
-            for (Object value : values) {
-                SqlValues.bind(select, 1, value);
-                try (ResultSet row = select.executeQuery()) {
-                    row.next();
-                    converted.add(SqlValues.read(row, 1));
-                }
-            }
-        }
-        return Collections.unmodifiableList(converted);
     }
 }

@@ -3,6 +3,7 @@ package dev.corrosion.query;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.query.plan.LongLists;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.ResultBytes;
 import java.sql.Connection;
@@ -23,10 +24,17 @@ import org.jspecify.annotations.Nullable;
  * @param meter follows all statements of one update
  */
 record QueryRun(
-        StatementCache statements, List<@Nullable Object> parameters, int maxRows, long maxBytes, HeapMeter meter) {
+        StatementCache statements,
+        LongLists lists,
+        List<@Nullable Object> parameters,
+        int maxRows,
+        long maxBytes,
+        HeapMeter meter) {
 
     /** Approximate heap for the id, key and index entries of a maintained row. */
     static final int ROW_OVERHEAD = 200;
+
+    private static final int MAX_BOUND_VALUES = 200_000;
 
     /** Copies of one row that exist while it is written to the journal. */
     private static final int COPIES = 3;
@@ -40,7 +48,7 @@ record QueryRun(
      */
     void each(Connection snapshot, String sql, List<?> keys, Consumer<@Nullable Object[]> consumer)
             throws SQLException {
-        PreparedStatement statement = statements.get(snapshot, sql);
+        PreparedStatement statement = statements.get(snapshot, lists.restore(sql));
         bind(statement, keys);
         try (ResultSet rows = statement.executeQuery()) {
             int width = rows.getMetaData().getColumnCount();
@@ -68,6 +76,11 @@ record QueryRun(
             // Another plan may need less.
             throw e.isTemporary() ? e : new CannotFollow(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Returns the number of queries for single rows or groups beyond which one for all is faster, since each binds all lists. */
+    int maxSingleQueries() {
+        return lists.lists().isEmpty() ? Integer.MAX_VALUE : Math.max(1, MAX_BOUND_VALUES / parameters.size());
     }
 
     void requireFits(long bytes) {

@@ -17,25 +17,35 @@ final class StatementCache {
     /** Statements kept for one connection. */
     static final int STATEMENTS = 128;
 
+    /** A statement with a long list takes megabytes, so few of these are kept. */
+    private static final int LARGE_STATEMENTS = 2;
+
+    private static final int LARGE_LENGTH = 64 << 10;
+
     /** Connections at a time; of more, those used least recently lose their statements. */
     static final int CONNECTIONS = 16;
 
-    private record Entry(Connection connection, PreparedStatements statements) {}
+    private record Entry(Connection connection, PreparedStatements statements, PreparedStatements large) {}
 
     /** The most recently used last. */
     private final List<Entry> entries = new ArrayList<>();
 
     /** The statement for this SQL; do not close it, only its results. */
     PreparedStatement get(Connection connection, String sql) throws SQLException {
-        return of(connection).get(sql);
+        Entry entry = entry(connection);
+        return (sql.length() > LARGE_LENGTH ? entry.large() : entry.statements()).get(sql);
     }
 
-    synchronized PreparedStatements of(Connection connection) throws SQLException {
+    PreparedStatements of(Connection connection) throws SQLException {
+        return entry(connection).statements();
+    }
+
+    private synchronized Entry entry(Connection connection) throws SQLException {
         for (int i = entries.size() - 1; i >= 0; i--) {
             Entry entry = entries.get(i);
             if (entry.connection() == connection) {
                 entries.add(entries.remove(i));
-                return entry.statements();
+                return entry;
             }
         }
         for (Iterator<Entry> known = entries.iterator(); known.hasNext(); ) {
@@ -46,8 +56,11 @@ final class StatementCache {
         if (entries.size() == CONNECTIONS) {
             entries.remove(0); // another thread may be using it, so its statements are left to the connection
         }
-        Entry made = new Entry(connection, new PreparedStatements(connection, STATEMENTS));
+        Entry made = new Entry(
+                connection,
+                new PreparedStatements(connection, STATEMENTS),
+                new PreparedStatements(connection, LARGE_STATEMENTS));
         entries.add(made);
-        return made.statements();
+        return made;
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 record QueryIdentity(ByteBuffer packed, boolean durable) {
 
     static QueryIdentity of(Evaluation evaluation, boolean durable) {
-        String text = SqlTokenizer.tokenize(evaluation.analysis().sql()).stream()
+        String text = SqlTokenizer.tokenize(evaluation.sql()).stream()
                 .map(QueryIdentity::normal)
                 .collect(Collectors.joining(" "));
         byte[] packed = PackedValues.pack(List.of(

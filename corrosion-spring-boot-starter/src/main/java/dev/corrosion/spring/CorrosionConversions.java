@@ -2,17 +2,26 @@ package dev.corrosion.spring;
 
 import dev.corrosion.JavaValues;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.ParameterBinder;
 import dev.corrosion.sql.ValueClass;
 import dev.corrosion.values.internal.ValueType;
+import java.nio.charset.Charset;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.TimeZone;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +49,7 @@ public final class CorrosionConversions {
     private final DefaultFormattingConversionService service = new DefaultFormattingConversionService(false);
     private final Map<Class<?>, Converter<Object, ?>> writers = new LinkedHashMap<>();
     private final Map<ResolvableType, ObjectShape.Target> contents = new ConcurrentReferenceHashMap<>();
+    private final ParameterBinder binder = new ParameterBinder(this::writeCustom, this::writeJson);
     private final List<Class<?>> readable;
     private final @Nullable CorrosionJson json;
 
@@ -94,6 +104,9 @@ public final class CorrosionConversions {
         if (valueClass != null) {
             return readContent(value, type, valueClass);
         }
+        if (isOptional(wanted) && !readable.contains(wanted)) {
+            return readOptional(value, type);
+        }
         if (value == null || wanted == Object.class || (wanted.isInstance(value) && !type.hasGenerics())) {
             return value;
         }
@@ -107,7 +120,51 @@ public final class CorrosionConversions {
                                 + " (spring-boot-starter-jackson) or define a bean of type CorrosionJson");
             }
         }
+        if (json != null && isJsonScalar(value, wanted, json)) {
+            return json.read(value.toString(), type.getType());
+        }
         return isReadAsByJdbc(value, wanted) ? JavaValues.read(value, wanted) : service.convert(value, wanted);
+    }
+
+    static boolean isOptional(Class<?> type) {
+        return type == Optional.class
+                || type == OptionalInt.class
+                || type == OptionalLong.class
+                || type == OptionalDouble.class;
+    }
+
+    private Object readOptional(@Nullable Object stored, ResolvableType type) {
+        Class<?> wanted = type.toClass();
+        // Older nodes store an empty one as JSON.
+        Object value = "null".equals(stored) && type.resolveGeneric(0) != String.class ? null : stored;
+        if (wanted == OptionalInt.class) {
+            return value == null ? OptionalInt.empty() : OptionalInt.of(JavaValues.read(value, Integer.class));
+        }
+        if (wanted == OptionalLong.class) {
+            return value == null ? OptionalLong.empty() : OptionalLong.of(JavaValues.read(value, Long.class));
+        }
+        if (wanted == OptionalDouble.class) {
+            return value == null ? OptionalDouble.empty() : OptionalDouble.of(JavaValues.read(value, Double.class));
+        }
+        return Optional.ofNullable(read(value, type.getGeneric(0)));
+    }
+
+    /** Returns whether the value is a JSON string, number or boolean that was written for this type, as with {@code @JsonValue}. */
+    private boolean isJsonScalar(Object value, Class<?> wanted, CorrosionJson mapper) {
+        if (wanted.isPrimitive()
+                || readable.contains(wanted)
+                || ValueType.of(wanted).kind() != ValueType.Kind.UNSUPPORTED) {
+            return false;
+        }
+        String text = value.toString();
+        if (!text.startsWith("\"") && service.canConvert(value.getClass(), wanted)) {
+            return false;
+        }
+        try {
+            return mapper.write(mapper.read(text, wanted)).equals(text) || value instanceof Number;
+        } catch (RuntimeException e) {
+            return false;
+        }
     }
 
     private @Nullable Object readContent(@Nullable Object value, ResolvableType type, ValueClass valueClass) {
@@ -122,59 +179,76 @@ public final class CorrosionConversions {
 
     /**
      * Returns whether a value is read by {@link JavaValues} instead of Spring's conversion service. That service does
-     * not read a {@link Date} in the formats in which it is written, nor all formats of JPA, such as a date in
+     * not read these types in all formats in which they are written, nor all formats of JPA, such as a date in
      * milliseconds.
      */
     private boolean isReadAsByJdbc(Object value, Class<?> wanted) {
         return JavaValues.isKnown(wanted)
                 && !readable.contains(wanted)
-                && (Date.class.isAssignableFrom(wanted) || !service.canConvert(value.getClass(), wanted));
+                && (Date.class.isAssignableFrom(wanted)
+                        || wanted == Calendar.class
+                        || wanted == TimeZone.class
+                        || wanted == Charset.class
+                        || (wanted == Locale.class && value.equals("und"))
+                        || !service.canConvert(value.getClass(), wanted));
     }
 
-    /** Converts a parameter to a type that {@link Statement} supports. */
-    @Nullable Object write(@Nullable Object value) {
-        if (value == null || isNative(value.getClass())) {
-            return value;
-        }
+    private @Nullable Object writeCustom(Object value) {
         for (Map.Entry<Class<?>, Converter<Object, ?>> writer : writers.entrySet()) {
-            if (writer.getKey().isInstance(value)) {
+            if (writer.getKey().isInstance(value) && !isNative(value.getClass())) {
                 return writer.getValue().convert(value);
             }
         }
-        ValueClass valueClass = ValueClass.of(value.getClass());
-        if (valueClass != null) {
-            return write(valueClass.unwrap(value));
-        }
-        ValueType type = ValueType.of(value.getClass());
-        if (type.kind() != ValueType.Kind.UNSUPPORTED) {
-            return type.writer().apply(value);
-        }
+        return value;
+    }
+
+    private String writeJson(Object value) {
         if (json == null) {
             throw new IllegalArgumentException("Cannot store a value of type "
                     + value.getClass().getName()
                     + "; convert it to text, a number or bytes, or add Jackson 3 (spring-boot-starter-jackson) or a"
                     + " bean of type CorrosionJson to store it as JSON");
         }
-        return json.write(value);
+        try {
+            return json.write(value);
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(
+                    "Cannot store a " + value.getClass().getName() + " as JSON: " + e.getMessage(), e);
+        }
     }
 
-    /** Converts the parameters of a statement. */
+    /** Returns a statement whose parameters the node understands. */
     Statement write(Statement statement) {
-        if (!statement.parameters().isEmpty()) {
-            @Nullable Object[] values = statement.parameters().stream().map(this::write).toArray();
-            return Statement.of(statement.sql(), values);
+        return isNative(statement) ? statement : binder.bind(statement);
+    }
+
+    /** Like {@link #write}, for a subscription. */
+    Statement writeSubscribed(Statement query) {
+        return isNative(query) ? query : binder.bindSubscribed(query);
+    }
+
+    /** Returns whether the value is a JSON object that can be read as a map. */
+    boolean isJsonObject(@Nullable Object value) {
+        if (json == null
+                || !(value instanceof String text)
+                || !text.stripLeading().startsWith("{")) {
+            return false;
         }
-        if (!statement.named().isEmpty()) {
-            Map<String, @Nullable Object> values = new LinkedHashMap<>();
-            statement.named().forEach((name, value) -> values.put(name, write(value)));
-            return Statement.of(statement.sql(), values);
+        try {
+            json.read(text, Map.class);
+            return true;
+        } catch (RuntimeException e) {
+            return false;
         }
-        return statement;
     }
 
     /** Returns whether rows are mapped to this type from a single column instead of one column per property. */
     boolean isSingleColumn(Class<?> type) {
-        return !isComposite(type) || isContainer(type) || ValueClass.of(type) != null;
+        return !isComposite(type)
+                || isContainer(type)
+                || isOptional(type)
+                || (JavaValues.isKnown(type) && type != Object.class)
+                || ValueClass.of(type) != null;
     }
 
     private boolean isComposite(Class<?> type) {
@@ -188,6 +262,14 @@ public final class CorrosionConversions {
     private static boolean looksLikeJson(String text) {
         String start = text.stripLeading();
         return start.startsWith("{") || start.startsWith("[");
+    }
+
+    /** The node binds such a statement itself, and its errors then show the text as the user wrote it. */
+    private static boolean isNative(Statement statement) {
+        return (statement.named().isEmpty()
+                        ? statement.parameters()
+                        : statement.named().values())
+                .stream().allMatch(value -> value == null || isNative(value.getClass()));
     }
 
     /** Returns whether the type has a form that custom converters do not replace. */

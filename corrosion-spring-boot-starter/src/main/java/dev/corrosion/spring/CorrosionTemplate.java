@@ -13,25 +13,31 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.internal.Errors;
+import dev.corrosion.internal.NodeInternals;
+import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.spring.observation.CorrosionObservation;
 import dev.corrosion.spring.observation.StatementObservations;
+import dev.corrosion.sql.ParameterBinder;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
+import reactor.util.context.ContextView;
 
 /**
  * Reactive access to a node.
  *
- * <p>Rows are mapped to records, beans or simple values: each column sets the record component, constructor parameter
+ * <p>Rows are mapped to records, beans, maps or simple values: each column sets the record component, constructor parameter
  * or property of the same name, ignoring case and underscores. A constructor parameter without a column is an error, as
  * is NULL for a primitive type; a column without a property is ignored. {@link CorrosionConversions} converts values in
  * both directions. For other mappings, pass a {@link RowMapper}.
@@ -44,6 +50,9 @@ import reactor.core.scheduler.Schedulers;
  * <p>All publishers are cold and may be subscribed to from any thread, including event loops: blocking work runs on
  * threads of this template, and events of live streams are delivered on threads that may block. Live streams do not end
  * by themselves; they complete when the application begins to stop.
+ *
+ * <p>A write or query that is subscribed in a transaction of the node's DataSource takes part in it, and runs on the
+ * subscribing thread. Live streams show only what is committed.
  */
 public final class CorrosionTemplate implements AutoCloseable {
 
@@ -63,6 +72,7 @@ public final class CorrosionTemplate implements AutoCloseable {
     private final CorrosionConversions conversions;
     private final RowMappers mappers;
     private final StatementObservations observations;
+    private final TransactionParticipation transactions;
     private final Pool threads = new Pool("corrosion-calls", MAX_THREADS, MAX_QUEUED_CALLS);
 
     /** Unlike the pool's own scheduler, this one interrupts a call that is cancelled. */
@@ -93,11 +103,12 @@ public final class CorrosionTemplate implements AutoCloseable {
         this.conversions = conversions;
         this.mappers = new RowMappers(conversions);
         this.observations = observations;
+        this.transactions = new TransactionParticipation(corrosion);
     }
 
     /** Executes statements as one atomic transaction; see {@link Corrosion#write}. */
     public Mono<WriteResult> execute(Statement... statements) {
-        return write(statements, () -> corrosion.write(converted(statements)))
+        return write(statements, transaction -> transactions.write(transaction, converted(statements)))
                 .onErrorMap(ConstraintViolationException::translate);
     }
 
@@ -116,7 +127,7 @@ public final class CorrosionTemplate implements AutoCloseable {
      * timeout expires; see {@link Corrosion#write(Acknowledgement, Statement...)}.
      */
     public Mono<AcknowledgedWrite> execute(Acknowledgement wanted, Statement... statements) {
-        return write(statements, () -> corrosion.write(wanted, converted(statements)))
+        return write(statements, transaction -> transactions.write(transaction, wanted, converted(statements)))
                 .onErrorMap(ConstraintViolationException::translate);
     }
 
@@ -139,8 +150,8 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /** Completes when a version has been applied on this node; see {@link Corrosion#await}. */
     public Mono<Void> await(ActorId actorId, long version, Duration timeout) {
-        return run(() -> {
-                    corrosion.await(actorId, version, timeout);
+        return run(transactions.current(), List.of(), (subscriber, transaction) -> () -> {
+                    transactions.await(transaction, actorId, version, timeout);
                     return true;
                 })
                 .then();
@@ -168,15 +179,20 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /** Returns the current rows of a query. */
     public <T> Flux<T> query(RowMapper<T> mapper, Statement statement) {
-        return QueryResults.of(rows -> call(
-                        CorrosionObservation.QUERY,
-                        List.of(statement),
-                        () -> QueryResults.fill(rows, corrosion, conversions.write(statement))))
+        OpenTransaction created = transactions.current();
+        return QueryResults.of(
+                        rows -> call(
+                                CorrosionObservation.QUERY,
+                                List.of(statement),
+                                created,
+                                transaction ->
+                                        QueryResults.fill(rows, corrosion, transaction, conversions.write(statement))),
+                        () -> transactions.current() != null)
                 .map(mapper::map);
     }
 
     /**
-     * Returns the current row of a query, or empty if it has none. Signals {@link RowCountException} if it has more
+     * Returns the current row of a query, or empty if it has none or a simple value is NULL. Signals {@link RowCountException} if it has more
      * than one.
      */
     public <T> Mono<T> queryOne(Class<T> type, String sql, @Nullable Object... params) {
@@ -194,7 +210,7 @@ public final class CorrosionTemplate implements AutoCloseable {
             if (rows.size() > 1) {
                 sink.error(new RowCountException(rows.size(), statement.sql()));
             } else if (!rows.isEmpty()) {
-                sink.next(mapper.map(rows.get(0)));
+                Optional.ofNullable(RowMappers.mapNullable(mapper, rows.get(0))).ifPresent(sink::next);
             }
         });
     }
@@ -238,7 +254,7 @@ public final class CorrosionTemplate implements AutoCloseable {
         Flux<LiveEvent<T>> events = Flux.defer(() -> {
                     EventMapping<T> mapping = new EventMapping<>(mapper);
                     return corrosion
-                            .subscribe(conversions.write(statement), options)
+                            .subscribe(conversions.writeSubscribed(statement), options)
                             .mapNotNull(EventMapping.<SubscriptionEvent, @Nullable LiveEvent<T>>repeated(mapping::map));
                 })
                 .subscribeOn(SUBSCRIBING, false);
@@ -265,7 +281,7 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /** Returns the complete result of a query after each change; see {@link #live(Class, String, Object...)}. */
     public <T> Flux<List<T>> live(RowMapper<T> mapper, Statement statement) {
-        Flux<List<T>> results = Flux.defer(() -> corrosion.live(conversions.write(statement)))
+        Flux<List<T>> results = Flux.defer(() -> corrosion.live(conversions.writeSubscribed(statement)))
                 .subscribeOn(SUBSCRIBING, false)
                 .map(EventMapping.repeated(
                         rows -> rows.stream().map(mapper::map).toList()));
@@ -291,6 +307,12 @@ public final class CorrosionTemplate implements AutoCloseable {
         mappers.require(type, columns);
     }
 
+    /** Returns the query of a listener with its parameters converted, as for {@link #subscribe}. */
+    @Internal
+    public Statement convertParameters(Statement query) {
+        return conversions.writeSubscribed(query);
+    }
+
     /** Returns the underlying node. */
     public Corrosion corrosion() {
         return corrosion;
@@ -308,31 +330,62 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     private Mono<List<Row>> rows(Statement statement) {
         return call(
-                CorrosionObservation.QUERY, List.of(statement), () -> corrosion.query(conversions.write(statement)));
+                CorrosionObservation.QUERY,
+                List.of(statement),
+                transactions.current(),
+                transaction -> transactions.query(transaction, conversions.write(statement)));
     }
 
-    private <T> Mono<T> write(Statement[] statements, Callable<T> call) {
-        return call(CorrosionObservation.WRITE, List.of(statements), call);
+    private <T> Mono<T> write(Statement[] statements, Function<@Nullable OpenTransaction, T> work) {
+        return call(CorrosionObservation.WRITE, List.of(statements), transactions.current(), work);
     }
 
-    private <T> Mono<T> call(CorrosionObservation kind, List<Statement> statements, Callable<T> call) {
-        return Mono.deferContextual(subscriber -> run(observations.observed(kind, statements, subscriber, call)));
+    private <T> Mono<T> call(
+            CorrosionObservation kind,
+            List<Statement> statements,
+            @Nullable OpenTransaction created,
+            Function<@Nullable OpenTransaction, T> work) {
+        return run(created, statements, (subscriber, transaction) -> {
+            if (transaction == null && kind == CorrosionObservation.WRITE) {
+                NodeInternals.of(corrosion).releaseWriter(); // this thread may have a suspended transaction
+            }
+            return observations.observed(kind, statements, subscriber, () -> work.apply(transaction));
+        });
+    }
+
+    /**
+     * Runs a call on a thread of the template. In a transaction it runs on the subscriber's thread, so that the calls
+     * which follow from its result are subscribed in that transaction too.
+     *
+     * @param created the transaction in which the application created the publisher
+     */
+    private <T> Mono<T> run(
+            @Nullable OpenTransaction created,
+            List<Statement> statements,
+            BiFunction<ContextView, @Nullable OpenTransaction, Callable<T>> call) {
+        return Mono.deferContextual(subscriber -> {
+            OpenTransaction current = transactions.current();
+            return current != null
+                    ? signallingErrors(call.apply(subscriber, current))
+                    : signallingErrors(call.apply(subscriber, transactions.ofCreator(created, statements)))
+                            .subscribeOn(calls);
+        });
     }
 
     /** Reactor throws these errors instead of signalling them, so the caller would wait for ever. */
-    private <T> Mono<T> run(Callable<T> call) {
+    private static <T> Mono<T> signallingErrors(Callable<T> call) {
         return Mono.fromCallable(() -> {
-                    try {
-                        return call.call();
-                    } catch (VirtualMachineError | LinkageError e) {
-                        Errors.awaitRoom(e);
-                        throw new CorrosionException("the call ended with " + e, e);
-                    }
-                })
-                .subscribeOn(calls);
+            try {
+                return call.call();
+            } catch (VirtualMachineError | LinkageError e) {
+                Errors.awaitRoom(e);
+                throw new CorrosionException("the call ended with " + e, e);
+            }
+        });
     }
 
     private Statement[] converted(Statement[] statements) {
-        return Arrays.stream(statements).map(conversions::write).toArray(Statement[]::new);
+        return ParameterBinder.bindWrites(List.of(statements), conversions::write)
+                .toArray(Statement[]::new);
     }
 }

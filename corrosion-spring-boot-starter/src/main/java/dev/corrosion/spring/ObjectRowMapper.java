@@ -55,7 +55,10 @@ final class ObjectRowMapper<T> implements RowMapper<T> {
 
     private @Nullable Object value(Row row, int column, Target target) {
         boolean takesNull = target.nullable() || target.hasDefault();
-        if (column < 0 || (takesNull && row.get(column) == null)) {
+        if (column < 0
+                || (takesNull
+                        && row.get(column) == null
+                        && !CorrosionConversions.isOptional(target.type().toClass()))) {
             return null;
         }
         Object value = RowMappers.convert(row, column, target.type(), conversions);

@@ -4,11 +4,14 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.SpooledRows;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -22,13 +25,16 @@ final class QueryResults {
 
     private QueryResults() {}
 
-    /** @param call calls {@link #fill} */
-    static Flux<Row> of(Function<SpooledRows, Mono<SpooledRows>> call) {
+    /**
+     * @param call calls {@link #fill}
+     * @param inTransaction whether this thread has a transaction, and so must emit the rows, for calls that follow from them
+     */
+    static Flux<Row> of(Function<SpooledRows, Mono<SpooledRows>> call, BooleanSupplier inTransaction) {
         return Flux.defer(() -> {
             AtomicBoolean cancelled = new AtomicBoolean();
             return Flux.using(
                             () -> new SpooledRows(ROOM),
-                            rows -> call.apply(rows).flatMapMany(QueryResults::parts),
+                            rows -> call.apply(rows).flatMapMany(filled -> parts(filled, inTransaction)),
                             SpooledRows::close)
                     .onErrorComplete(e -> cancelled.get()) // a cancellation fails the query, which Reactor would log
                     .doOnCancel(() -> cancelled.set(true))
@@ -36,7 +42,11 @@ final class QueryResults {
         });
     }
 
-    static SpooledRows fill(SpooledRows rows, Corrosion from, Statement statement) {
+    static SpooledRows fill(
+            SpooledRows rows, Corrosion from, @Nullable OpenTransaction transaction, Statement statement) {
+        if (transaction != null && transaction.query(statement, rows::add)) {
+            return rows;
+        }
         if (from instanceof CorrosionClient client) {
             client.query(statement, rows);
         } else {
@@ -45,7 +55,7 @@ final class QueryResults {
         return rows;
     }
 
-    private static Flux<List<Row>> parts(SpooledRows rows) {
+    private static Flux<List<Row>> parts(SpooledRows rows, BooleanSupplier inTransaction) {
         Flux<List<Row>> parts = Flux.generate(sink -> {
             List<Row> part = rows.next();
             if (part.isEmpty()) {
@@ -55,6 +65,6 @@ final class QueryResults {
             }
         });
         // Demand may come from an event loop.
-        return rows.isInMemory() ? parts : parts.subscribeOn(Pool.elastic());
+        return rows.isInMemory() || inTransaction.getAsBoolean() ? parts : parts.subscribeOn(Pool.elastic());
     }
 }

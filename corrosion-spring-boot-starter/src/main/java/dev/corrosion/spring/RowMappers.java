@@ -3,10 +3,12 @@ package dev.corrosion.spring;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ConcurrentReferenceHashMap;
+import org.springframework.util.LinkedCaseInsensitiveMap;
 
 /** Creates and caches row mappers. Cached mappers are softly referenced. */
 final class RowMappers {
@@ -32,7 +34,7 @@ final class RowMappers {
         RowMapper<?> mapper = of(type);
         if (mapper instanceof ObjectRowMapper<?> object) {
             object.planFor(columns);
-        } else if (type != Row.class) {
+        } else if (type != Row.class && type != Map.class) {
             requireOneColumn(type, columns);
         }
     }
@@ -41,21 +43,53 @@ final class RowMappers {
         if (type == Row.class) {
             return row -> row;
         }
+        if (type == Map.class) {
+            return this::map;
+        }
         if (conversions.isSingleColumn(type)) {
             ResolvableType wanted = ResolvableType.forClass(type);
-            return row -> single(row, wanted);
+            return new SingleColumn(wanted, conversions);
         }
         return new ObjectRowMapper<>(type, conversions);
     }
 
-    private Object single(Row row, ResolvableType type) {
-        requireOneColumn(type.toClass(), row.columns());
-        Object value = convert(row, 0, type, conversions);
-        if (value == null) {
-            throw new RowMappingException("Column " + row.columns().get(0)
-                    + " is NULL, which a stream cannot contain; use COALESCE or map to a record");
+    /** Returns the values by their names, in any case as with Spring's clients; or the JSON object in the only column. */
+    private Object map(Row row) {
+        if (row.columns().size() == 1 && conversions.isJsonObject(row.get(0))) {
+            return new SingleColumn(ResolvableType.forClass(Map.class), conversions).map(row);
         }
-        return value;
+        Map<String, @Nullable Object> map =
+                new LinkedCaseInsensitiveMap<>(row.columns().size(), Locale.ROOT);
+        for (int i = 0; i < row.columns().size(); i++) {
+            if (!map.containsKey(row.columns().get(i))) {
+                map.put(row.columns().get(i), row.get(i));
+            }
+        }
+        return map;
+    }
+
+    /** Maps a row, and returns null where the mapper of a simple type would refuse a NULL. */
+    @SuppressWarnings("unchecked") // the mapper converts to its own type
+    static <T> @Nullable T mapNullable(RowMapper<T> mapper, Row row) {
+        return (RowMapper<?>) mapper instanceof SingleColumn single ? (T) single.value(row) : mapper.map(row);
+    }
+
+    private record SingleColumn(ResolvableType type, CorrosionConversions conversions) implements RowMapper<Object> {
+
+        @Override
+        public Object map(Row row) {
+            Object value = value(row);
+            if (value == null) {
+                throw new RowMappingException("Column " + row.columns().get(0)
+                        + " is NULL, which a stream cannot contain; use COALESCE or map to a record");
+            }
+            return value;
+        }
+
+        @Nullable Object value(Row row) {
+            requireOneColumn(type.toClass(), row.columns());
+            return convert(row, 0, type, conversions);
+        }
     }
 
     private static void requireOneColumn(Class<?> type, List<String> columns) {

@@ -104,6 +104,10 @@ class CorrosionConversionsTests {
                 2.5);
     }
 
+    private static Object write(CorrosionConversions conversions, Object value) {
+        return conversions.write(Statement.of("SELECT ?", value)).parameters().get(0);
+    }
+
     /** Returns the value that SQLite returns for a bound value. */
     private static Object stored(Object bound) {
         if (bound instanceof Boolean flag) {
@@ -117,7 +121,7 @@ class CorrosionConversionsTests {
     void readsWrittenValues(Object value) {
         Class<?> type = value instanceof ZoneId ? ZoneId.class : value.getClass();
 
-        Object read = plain.read(stored(plain.write(value)), ResolvableType.forClass(type));
+        Object read = plain.read(stored(write(plain, value)), ResolvableType.forClass(type));
 
         assertThat(read).isEqualTo(value);
     }
@@ -140,7 +144,7 @@ class CorrosionConversionsTests {
                 List.of("a,b", "c"));
         List<Object> stored = new ArrayList<>();
         for (Object value : List.of(shape.id(), shape.centre(), shape.corners(), shape.tags(), shape.names())) {
-            stored.add(stored(withJson.write(value)));
+            stored.add(stored(write(withJson, value)));
         }
 
         Row row = Row.of(List.of("id", "centre", "corners", "tags", "names"), stored.toArray());
@@ -162,7 +166,7 @@ class CorrosionConversionsTests {
                 .isThrownBy(() -> plain.read("[]", list))
                 .withMessageContaining("Jackson");
         assertThatExceptionOfType(IllegalArgumentException.class)
-                .isThrownBy(() -> plain.write(new Point(1, 2)))
+                .isThrownBy(() -> write(plain, new Point(1, 2)))
                 .withMessageContaining("Point")
                 .withMessageContaining("Jackson");
     }
@@ -201,7 +205,7 @@ class CorrosionConversionsTests {
     @ParameterizedTest
     @MethodSource("jdbcValues")
     void writesAndReadsTheFormatOfJdbc(Object value, String stored) {
-        assertThat(SqlValues.stored(withJson.write(value))).isEqualTo(stored);
+        assertThat(SqlValues.stored(write(withJson, value))).isEqualTo(stored);
         assertThat(withJson.read(stored, ResolvableType.forClass(value.getClass())))
                 .isEqualTo(value);
     }
@@ -229,7 +233,7 @@ class CorrosionConversionsTests {
         ActorId id = new ActorId(UUID.randomUUID());
         ResolvableType type = ResolvableType.forClass(ActorId.class);
         for (CorrosionConversions conversions : List.of(plain, withJson)) {
-            assertThat(conversions.write(id)).isEqualTo(SqlValues.stored(id)).isEqualTo(id.toString());
+            assertThat(write(conversions, id)).isEqualTo(SqlValues.stored(id)).isEqualTo(id.toString());
             assertThat(conversions.read(id.toString(), type)).isEqualTo(id);
         }
         // the form that the template once wrote

@@ -81,11 +81,13 @@ public final class Row {
         return get(column) instanceof Number n && n.doubleValue() != 0;
     }
 
-    /** Returns the values by column name, in column order. */
+    /** Returns the values by column name, in column order. Of columns with the same name, it has the first. */
     public Map<String, @Nullable Object> asMap() {
         Map<String, @Nullable Object> map = new LinkedHashMap<>();
         for (int i = 0; i < values.length; i++) {
-            map.put(columns.get(i), values[i]);
+            if (!map.containsKey(columns.get(i))) {
+                map.put(columns.get(i), values[i]);
+            }
         }
         return Collections.unmodifiableMap(map);
     }

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Values may be {@code null}, {@link String}, {@code byte[]}, {@link Boolean} (stored as 0 or 1), any {@link Number}
  * (integers exactly, others as REAL), {@link Enum} (stored by name), {@link java.util.UUID}, {@link ActorId} and the {@code java.time}
- * types (stored as ISO text). A value class of Kotlin is stored as its content.
+ * types (stored as ISO text). An {@link java.util.Optional} or a value class of Kotlin is stored as its content.
+ *
+ * <p>In {@code IN (?)}, a collection or an array stands for its elements. For {@code (a, b) IN (?)}, these are arrays, lists
+ * or records. If the statement has named parameters, one positional map, record or bean may provide their values.
  *
  * @param sql exactly one statement
  * @param parameters positional values in order

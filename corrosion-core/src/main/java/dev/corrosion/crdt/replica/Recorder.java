@@ -67,6 +67,11 @@ public final class Recorder {
         local.skipTriggers();
     }
 
+    /** Returns the version that the running transaction becomes with its COMMIT; 0 while it has recorded nothing. */
+    public long pendingVersion() {
+        return local.recorded() ? local.version() : 0;
+    }
+
     /** Stops recording. The recorded changes become a version with the COMMIT. */
     public LocalTransaction finish() {
         local.end();

@@ -9,11 +9,11 @@ import dev.corrosion.broadcast.Broadcast;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.LocalTransaction;
 import dev.corrosion.crdt.replica.Replica;
+import dev.corrosion.internal.Texts;
 import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.jdbc.RolledBackException;
 import dev.corrosion.jdbc.TransactionRunner;
 import dev.corrosion.memory.Heap;
-import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
@@ -64,6 +64,9 @@ public final class LocalWriter {
 
     /** Bytes of a part besides its changes. */
     private static final int PART_OVERHEAD = 64;
+
+    /** A statement with a long list would fill the log. */
+    private static final int MAX_SHOWN_SQL = 4000;
 
     private final Database database;
     private final Replica replica;
@@ -134,8 +137,8 @@ public final class LocalWriter {
             return counted(refused());
         }
         boolean urgent = priority.areWrittenBy(statements);
-        CompletableFuture<Committed> written = database.write(
-                new Transaction(connection -> execute(connection, statements), check, () -> {}, false, urgent));
+        CompletableFuture<Committed> written = database.write(new Transaction(
+                connection -> execute(connection, statements, "nothing was written"), check, () -> {}, false, urgent));
         if (urgent) {
             lastWithPriority = written;
         }
@@ -191,47 +194,57 @@ public final class LocalWriter {
         return CompletableFuture.failedFuture(new WriteException(String.valueOf(refusal), -1, null));
     }
 
-    private List<Executed> execute(Connection connection, List<Statement> statements) {
+    /** Runs statements within a transaction of {@link #writeAlone}. After a failure, the caller undoes them. */
+    public WriteResult writePart(Connection connection, List<Statement> statements) {
+        List<Executed> executed = execute(
+                connection,
+                statements,
+                "this call was undone; earlier writes of the open transaction follow its commit or rollback");
+        return result(replica.recorder().pendingVersion(), executed);
+    }
+
+    private WriteResult result(long version, List<Executed> executed) {
+        List<Long> affected = new ArrayList<>(executed.size());
+        List<List<Row>> returned = new ArrayList<>(executed.size());
+        for (Executed one : executed) {
+            affected.add(one.rows());
+            returned.add(one.returned());
+        }
+        return new WriteResult(replica.own().id(), version, affected, returned);
+    }
+
+    /** @param outcome ends the message of a failure */
+    private List<Executed> execute(Connection connection, List<Statement> statements, String outcome) {
         List<Executed> all = new ArrayList<>(statements.size());
         int mayReturn = Statements.MAX_RETURNED_ROWS;
         long answer = 0;
         for (int i = 0; i < statements.size(); i++) {
-            Executed executed = execute(connection, statements, i, mayReturn);
-            all.add(executed);
-            mayReturn -= executed.returned().size();
-            for (Row row : executed.returned()) {
-                answer += HeapMeter.encodingOf(row);
-            }
             try {
+                Executed executed = execute(connection, statements.get(i), mayReturn);
+                all.add(executed);
+                mayReturn -= executed.returned().size();
+                for (Row row : executed.returned()) {
+                    answer += HeapMeter.encodingOf(row);
+                }
                 Heap.require(answer); // after the commit it is too late to refuse
-            } catch (HeapFullException e) {
-                throw failed(statements, i, String.valueOf(e.getMessage()), e);
+            } catch (SQLException | RuntimeException e) {
+                String which = SqliteMessages.statementPrefix(i, statements.size());
+                String why = e instanceof SQLException failure ? SqlErrors.explain(failure) : e.getMessage();
+                String sql = Texts.shortened(statements.get(i).sql(), MAX_SHOWN_SQL);
+                throw new WriteException(which + why + " in: " + sql + " -- " + outcome, i, e);
             }
         }
         return all;
     }
 
-    private Executed execute(Connection connection, List<Statement> statements, int index, int mayReturn) {
-        try {
-            Statement statement = statements.get(index);
-            if (SkipTriggers.is(statement)) {
-                replica.recorder().skipTriggers();
-                return new Executed(0, List.of());
-            }
-            String sql = ids.complete(connection, statement.sql());
-            return Statements.execute(
-                    replica.statements(), new Statement(sql, statement.parameters(), statement.named()), mayReturn);
-        } catch (SQLException e) {
-            throw failed(statements, index, SqlErrors.explain(e), e);
-        } catch (RuntimeException e) {
-            throw failed(statements, index, String.valueOf(e.getMessage()), e);
+    private Executed execute(Connection connection, Statement statement, int mayReturn) throws SQLException {
+        if (SkipTriggers.is(statement)) {
+            replica.recorder().skipTriggers();
+            return new Executed(0, List.of());
         }
-    }
-
-    private static WriteException failed(List<Statement> statements, int index, String why, Exception cause) {
-        String which = SqliteMessages.statementPrefix(index, statements.size());
-        return new WriteException(
-                which + why + " in: " + statements.get(index).sql() + " -- nothing was written", index, cause);
+        String sql = ids.complete(connection, statement.sql());
+        return Statements.execute(
+                replica.statements(), new Statement(sql, statement.parameters(), statement.named()), mayReturn);
     }
 
     private final class Transaction implements WriteTask<Committed> {
@@ -273,13 +286,7 @@ public final class LocalWriter {
             check.accept(transaction.tables());
             guard.requireOwn(transaction.tables());
             replica.schema().roles().requireDeclared(transaction.tables());
-            List<Long> affected = new ArrayList<>(executed.size());
-            List<List<Row>> returned = new ArrayList<>(executed.size());
-            for (Executed one : executed) {
-                affected.add(one.rows());
-                returned.add(one.returned());
-            }
-            WriteResult result = new WriteResult(replica.own().id(), transaction.version(), affected, returned);
+            WriteResult result = result(transaction.version(), executed);
             if (transaction.version() == 0) {
                 return new Committed(result, null, new Commit());
             }

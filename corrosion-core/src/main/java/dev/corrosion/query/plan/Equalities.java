@@ -22,11 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** Finds conditions in the WHERE clause by which changes can be routed to a query. */
 final class Equalities {
 
-    /** Maximum number of values of an IN. */
+    /** Maximum number of values of an IN that are read one by one; see {@link LongLists}. */
     static final int MAX_VALUES = 1000;
 
     private final Connection connection;
@@ -87,9 +88,19 @@ final class Equalities {
             return either(is.predicate(), is.relation());
         }
         if (condition instanceof Predicate_inContext in && in.NOT_() == null && in.in_list() != null) {
-            return of(in.predicate(), in.in_list().expr());
+            Optional<Found> found = of(in.predicate(), in.in_list().expr());
+            return LongLists.isShortened(parts.parsed().text(in.in_list())) ? found.map(Equalities::withGap) : found;
         }
         return Optional.empty();
+    }
+
+    /** Adds the parameters between the first and the last item of a shortened list. */
+    private static Found withGap(Found found) {
+        Equality ends = found.equality();
+        List<Constant> all = new ArrayList<>(ends.constants());
+        IntStream.range(all.get(0).parameter() + 1, all.get(all.size() - 1).parameter())
+                .forEach(number -> all.add(new Constant(null, number)));
+        return new Found(found.source(), new Equality(ends.column(), ends.collation(), List.copyOf(all)));
     }
 
     private Optional<Found> either(ParserRuleContext left, ParserRuleContext right) throws SQLException {

@@ -78,6 +78,11 @@ public final class QueryAnalysis {
                 schema.version());
     }
 
+    /** Refuses a text that is not one query that SQLite accepts. */
+    public static void check(Connection connection, String sql) {
+        new SqlCheck(connection, sql).compile();
+    }
+
     /** Returns the result columns that contain the keys of all tables read; empty if one is missing. */
     private static List<Integer> keyColumns(DatabaseSchema schema, ReadSet readSet, Map<String, Integer> origins) {
         List<Integer> found = new ArrayList<>();
@@ -103,7 +108,7 @@ public final class QueryAnalysis {
         return new SubscriptionPlan(tier(), reason(), List.copyOf(readSet.tables()), columns, key);
     }
 
-    /** Returns the query with numbered parameters. */
+    /** Returns the query with numbered parameters and {@link LongLists shortened lists}. */
     public String sql() {
         return sql;
     }

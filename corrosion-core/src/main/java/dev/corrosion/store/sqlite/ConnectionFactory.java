@@ -129,6 +129,7 @@ public final class ConnectionFactory {
         SQLiteConfig config = newConfig();
         config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);
         config.setCacheSize(-cacheKib);
+        config.setPragma(SQLiteConfig.Pragma.LIMIT_SQL_LENGTH, Integer.toString(SizeLimits.MAX_SQL_BYTES));
         // Rows arrive from other nodes in any order: a reference may arrive before its target.
         config.enforceForeignKeys(false);
         return config;

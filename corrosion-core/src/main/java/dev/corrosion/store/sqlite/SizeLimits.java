@@ -11,6 +11,9 @@ public final class SizeLimits {
     /** Maximum size of a value, and of a row, on the writer connection. */
     public static final int MAX_ROW_BYTES = MAX_VALUE_BYTES + ENVELOPE_BYTES;
 
+    /** Maximum size of a statement's text. It has room for the most parameters that SQLite accepts. */
+    static final int MAX_SQL_BYTES = 4_000_000;
+
     /** Size to which the WAL is truncated when it restarts, and its growth between two checkpoints. */
     public static final long WAL_STEP_BYTES = 8L << 20;
 

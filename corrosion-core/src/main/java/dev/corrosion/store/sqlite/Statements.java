@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.sql.ParameterBinder;
 import dev.corrosion.sql.ParsedStatement;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
@@ -42,7 +43,7 @@ public final class Statements {
      */
     public static Executed execute(PreparedStatements statements, Statement statement, int maxReturned)
             throws SQLException {
-        ParsedStatement parsed = ParsedStatement.parse(statement).withUuidForms();
+        ParsedStatement parsed = ParsedStatement.parse(statement);
         parsed.requireWrite();
         if (parsed.sql().length() > PreparedStatements.MAX_KEPT_LENGTH) {
             try (PreparedStatement once = statements.prepareOnce(parsed.sql())) {
@@ -101,7 +102,7 @@ public final class Statements {
     /** Runs a query and passes on each row. */
     public static void forEachRow(Connection connection, Statement statement, Consumer<Row> action)
             throws SQLException {
-        ParsedStatement parsed = ParsedStatement.parse(statement).withUuidForms();
+        ParsedStatement parsed = ParsedStatement.parse(statement);
         parsed.requireQuery();
         try (PreparedStatement prepared = connection.prepareStatement(parsed.sql())) {
             parsed.bind(prepared);
@@ -112,12 +113,12 @@ public final class Statements {
     }
 
     /**
-     * Returns the query with numbered parameters only, after the checks of {@link #query}.
+     * Returns a query to subscribe to, with numbered parameters and SQLite's values, after the checks of {@link #query}.
      *
      * @throws CorrosionException if it is another statement, or its parameters do not match
      */
     public static Statement requireQuery(Statement statement) {
-        ParsedStatement parsed = ParsedStatement.parse(statement);
+        ParsedStatement parsed = ParsedStatement.parse(ParameterBinder.STANDARD.bindSubscribed(statement));
         parsed.requireQuery();
         return new Statement(parsed.sql(), parsed.values(), Map.of());
     }

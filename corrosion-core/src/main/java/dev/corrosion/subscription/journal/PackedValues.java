@@ -18,7 +18,7 @@ public final class PackedValues {
         for (int from = 0; from < values.size(); from += PackedKey.MAX_COLUMNS) {
             parts.add(PackedKey.pack(values.subList(from, Math.min(values.size(), from + PackedKey.MAX_COLUMNS))));
         }
-        return PackedKey.pack(parts);
+        return pack(parts);
     }
 
     /**
@@ -27,12 +27,11 @@ public final class PackedValues {
      * @param size number of values
      */
     public static List<@Nullable Object> unpack(byte[] packed, int size) {
-        List<@Nullable Object> values = PackedKey.unpack(packed);
         if (size <= PackedKey.MAX_COLUMNS) {
-            return values;
+            return PackedKey.unpack(packed);
         }
         List<@Nullable Object> all = new ArrayList<>(size);
-        for (Object part : values) {
+        for (Object part : unpack(packed, (size + PackedKey.MAX_COLUMNS - 1) / PackedKey.MAX_COLUMNS)) {
             if (part instanceof byte[] bytes) {
                 all.addAll(PackedKey.unpack(bytes));
             }

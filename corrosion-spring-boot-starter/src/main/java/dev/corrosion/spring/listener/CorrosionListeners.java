@@ -3,6 +3,7 @@ package dev.corrosion.spring.listener;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
+import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.delivery.CorrosionDeliveryNode;
@@ -105,10 +106,11 @@ public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
         Listener listener;
         try {
             requireNode(settings);
-            SubscriptionPlan plan = corrosion().explain(settings.query());
+            Statement query = template.convertParameters(settings.query());
+            SubscriptionPlan plan = corrosion().explain(query);
             template.requireMappable(method.rowType(), plan.columns());
-            listener = new Listener(method, settings, plan.columns(), key(settings, plan));
-        } catch (CorrosionException e) {
+            listener = new Listener(method, settings.withQuery(query), plan.columns(), key(settings, plan));
+        } catch (CorrosionException | IllegalArgumentException e) {
             throw new InvalidListenerException(method.name(), String.valueOf(e.getMessage()), e);
         }
         listeners.add(listener);

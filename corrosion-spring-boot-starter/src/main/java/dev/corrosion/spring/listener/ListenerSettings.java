@@ -22,6 +22,10 @@ record ListenerSettings(
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
+    ListenerSettings withQuery(Statement other) {
+        return new ListenerSettings(other, name, delivery, key, concurrency, group, startFrom);
+    }
+
     DeliveryOptions.Kind kind(ListenerMethod method) {
         if (method.isScheduled()) {
             return DeliveryOptions.Kind.RUNS;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.spring.CorrosionSchema;
+import dev.corrosion.spring.CorrosionTemplate;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EnumType;
@@ -36,7 +37,9 @@ import org.springframework.data.jpa.repository.JpaRepository;
 import org.springframework.data.jpa.repository.Modifying;
 import org.springframework.data.jpa.repository.Query;
 import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests JPA with Hibernate and its community dialect for SQLite. */
 @Tag("medium")
@@ -66,7 +69,7 @@ class JpaTests {
         RED
     }
 
-    /** Entity with various types; docs/guides/tables.md describes how they are stored. */
+    /** Entity with various types; docs/guides/values.md describes how they are stored. */
     @Entity(name = "Sample")
     @Table(name = "samples")
     static class Sample {
@@ -229,6 +232,21 @@ class JpaTests {
             assertThatThrownBy(() -> todos.saveAndFlush(new Todo("1", null)))
                     .isInstanceOf(DataIntegrityViolationException.class);
             assertThat(titles(context)).isEmpty();
+        });
+    }
+
+    @Test
+    void templateTakesPartInTheTransaction(@TempDir Path directory) {
+        in(directory).run(context -> {
+            CorrosionTemplate template = context.getBean(CorrosionTemplate.class);
+            new TransactionTemplate(context.getBean(PlatformTransactionManager.class)).executeWithoutResult(status -> {
+                template.execute("INSERT INTO todos (id, title) VALUES ('1', 'milk')")
+                        .block();
+                assertThat(context.getBean(Todos.class).count()).isEqualTo(1);
+                status.setRollbackOnly();
+            });
+
+            assertThat(NodeContext.titles(context)).isEmpty();
         });
     }
 }

@@ -57,8 +57,8 @@ class CorrosionListenerTests {
         }
 
         @CorrosionListener(
-                value = "SELECT title FROM todos WHERE rank + 0 < ? AND title <> ? ORDER BY ${app.order}",
-                parameters = {"#{5 + 5}", "${app.hidden}"})
+                value = "SELECT title FROM todos WHERE rank + 0 < ? AND title NOT IN (?) ORDER BY ${app.order}",
+                parameters = {"#{5 + 5}", "#{{'${app.hidden}', 'other'}}"})
         void onResult(List<String> titles) {
             results.add(titles);
         }

@@ -2,12 +2,15 @@ package dev.corrosion.http;
 
 import dev.corrosion.Statement;
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.sql.ParameterBinder;
 import java.io.ByteArrayOutputStream;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -20,11 +23,12 @@ import tools.jackson.core.exc.StreamReadException;
  * {@code {"query":"SQL","params":[..],"named_params":{..}}}, where {@code params} takes precedence over {@code named_params}.
  *
  * <p>A value is null, a boolean (stored as 0 or 1), a number (an integer beyond 64 bits becomes a REAL), a string, or an array of
- * integers from 0 to 255, which is a BLOB. All other arrays, and all objects, are stored as their JSON text.
+ * integers from 0 to 255, which is a BLOB. All other arrays, and all objects, are stored as their JSON text. After IN, an array
+ * stands for its elements.
  */
 final class StatementReader {
 
-    /** SQLite's limit of parameters in a statement. Checked while reading, before more values are kept in memory. */
+    /** Limit of parameters in a statement. Checked while reading, before more values are kept in memory. */
     static final int MAX_PARAMETERS = 32_766;
 
     private static final int MAX_BYTE = 255;
@@ -148,7 +152,7 @@ final class StatementReader {
 
     private Statement of(String sql, List<@Nullable Object> values, Map<String, @Nullable Object> named) {
         try {
-            return new Statement(sql, values, named);
+            return ArrayParameter.bind(new Statement(sql, values, named));
         } catch (IllegalArgumentException e) {
             throw refuse(String.valueOf(e.getMessage()));
         }
@@ -159,7 +163,7 @@ final class StatementReader {
         List<@Nullable Object> values = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             requireRoom(values.size());
-            values.add(value());
+            values.add(value(true));
         }
         return values;
     }
@@ -175,7 +179,7 @@ final class StatementReader {
                 throw refuse(name.isEmpty() ? "empty parameter name" : "duplicate parameter " + given);
             }
             requireRoom(named.size());
-            named.put(name, value());
+            named.put(name, value(true));
         }
         return named;
     }
@@ -187,7 +191,8 @@ final class StatementReader {
         }
     }
 
-    private @Nullable Object value() {
+    /** @param parameter false for an element of an array */
+    private @Nullable Object value(boolean parameter) {
         return switch (parser.currentToken()) {
             case VALUE_NULL -> null;
             case VALUE_TRUE -> 1L;
@@ -196,7 +201,7 @@ final class StatementReader {
             case VALUE_NUMBER_INT ->
                 parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? real() : (Object) parser.getLongValue();
             case VALUE_NUMBER_FLOAT -> real();
-            case START_ARRAY -> array();
+            case START_ARRAY -> array(parameter);
             case START_OBJECT -> json();
             default -> throw refuse("expected a value");
         };
@@ -211,7 +216,7 @@ final class StatementReader {
     }
 
     /** Reads an array as a BLOB, or as JSON text if it is not one. Both are collected until that is known. */
-    private Object array() {
+    private Object array(boolean parameter) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         StringWriter text = new StringWriter();
         boolean blob = true;
@@ -226,7 +231,40 @@ final class StatementReader {
             }
             json.writeEndArray();
         }
-        return blob ? bytes.toByteArray() : text.toString();
+        if (blob) {
+            byte[] content = bytes.toByteArray();
+            return new ArrayParameter(content, () -> elements(content, parameter));
+        }
+        String content = text.toString();
+        return new ArrayParameter(
+                content,
+                () -> Json.read(
+                        content.getBytes(StandardCharsets.UTF_8), again -> new StatementReader(again).elements()));
+    }
+
+    /** After IN, small integers may mean numbers or one BLOB. No number equals a BLOB, so the list can have both. */
+    private static List<@Nullable Object> elements(byte[] bytes, boolean parameter) {
+        IntStream numbers = IntStream.range(0, bytes.length).map(i -> Byte.toUnsignedInt(bytes[i]));
+        List<@Nullable Object> elements = new ArrayList<>();
+        (parameter ? numbers.distinct() : numbers.limit(ParameterBinder.MAX_VALUES)).forEach(elements::add);
+        if (parameter && bytes.length > 0) {
+            elements.add(bytes);
+        }
+        return elements;
+    }
+
+    private List<@Nullable Object> elements() {
+        List<@Nullable Object> elements = new ArrayList<>();
+        parser.nextToken();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            meter.allocated(PARAMETER_BYTES);
+            if (elements.size() == ParameterBinder.MAX_VALUES) {
+                throw refuse("an array for IN has more than " + ParameterBinder.MAX_VALUES
+                        + " elements: put them into a table");
+            }
+            elements.add(value(false));
+        }
+        return elements;
     }
 
     private boolean isByte() {

@@ -24,13 +24,13 @@ import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.SpooledRows;
+import dev.corrosion.sql.ParameterBinder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -249,7 +249,8 @@ public final class CorrosionClient implements Corrosion {
         if (link.isUnused()) {
             return List.of();
         }
-        List<Operation.Rows> parts = all(new Operation.Query(stored(statement)), Operation.Rows.class);
+        List<Operation.Rows> parts =
+                all(new Operation.Query(ParameterBinder.STANDARD.bind(statement)), Operation.Rows.class);
         return parts.size() == 1
                 ? parts.get(0).rows()
                 : parts.stream().flatMap(part -> part.rows().stream()).toList();
@@ -259,7 +260,7 @@ public final class CorrosionClient implements Corrosion {
     @Internal
     public void query(Statement statement, SpooledRows rows) {
         if (!link.isUnused()) {
-            Operation query = new Operation.Query(stored(statement));
+            Operation query = new Operation.Query(ParameterBinder.STANDARD.bind(statement));
             get(new Retries()
                     .run(connectionFor(query), open -> ResultStream.of(open, query, Operation.Rows.class)
                             .doFirst(rows::clear)
@@ -272,7 +273,7 @@ public final class CorrosionClient implements Corrosion {
 
     /** Emits the rows of a query as fast as they are requested. Fails if the connection is lost after the first row. */
     public Flux<Row> rows(Statement statement) {
-        Operation query = new Operation.Query(stored(statement));
+        Operation query = new Operation.Query(ParameterBinder.STANDARD.bind(statement));
         return Flux.defer(() -> new Retries().run(connectionFor(query), open -> {
                     AtomicBoolean begun = new AtomicBoolean();
                     return ResultStream.of(open, query, Operation.Rows.class)
@@ -290,7 +291,7 @@ public final class CorrosionClient implements Corrosion {
 
     @Override
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
-        return delivery.of(ResumingSubscription.of(link, stored(statement), options));
+        return delivery.of(ResumingSubscription.of(link, ParameterBinder.STANDARD.bindSubscribed(statement), options));
     }
 
     @Override
@@ -331,18 +332,19 @@ public final class CorrosionClient implements Corrosion {
 
     @Override
     public SubscriptionPlan explain(Statement statement) {
-        return one(new Operation.Explain(stored(statement)), SubscriptionPlan.class);
+        return one(new Operation.Explain(ParameterBinder.STANDARD.bindSubscribed(statement)), SubscriptionPlan.class);
     }
 
     @Override
     public Flux<List<Row>> live(Statement statement) {
-        return delivery.latest(stream(new Operation.Live(stored(statement)), Operation.Rows.class)
-                .doOnNext(result -> {
-                    if (result.versions() != null) {
-                        result.versions().forEach(link.seen()::add);
-                    }
-                })
-                .map(Operation.Rows::rows));
+        return delivery.latest(
+                stream(new Operation.Live(ParameterBinder.STANDARD.bindSubscribed(statement)), Operation.Rows.class)
+                        .doOnNext(result -> {
+                            if (result.versions() != null) {
+                                result.versions().forEach(link.seen()::add);
+                            }
+                        })
+                        .map(Operation.Rows::rows));
     }
 
     @Override
@@ -498,10 +500,6 @@ public final class CorrosionClient implements Corrosion {
     }
 
     private static List<Statement> stored(Statement... statements) {
-        return Arrays.stream(statements).map(StoredParameters::of).toList();
-    }
-
-    private static Statement stored(Statement statement) {
-        return StoredParameters.of(statement);
+        return ParameterBinder.bindWrites(List.of(statements), ParameterBinder.STANDARD::bind);
     }
 }

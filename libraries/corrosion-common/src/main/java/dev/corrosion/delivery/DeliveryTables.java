@@ -3,6 +3,7 @@ package dev.corrosion.delivery;
 import dev.corrosion.ActorId;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.ParameterBinder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -157,13 +158,13 @@ public final class DeliveryTables {
      * @param key those that identify a row
      */
     Statement addQuery(int number, Statement query, List<String> columns, List<String> key) {
-        List<@Nullable Object> parameters = new ArrayList<>(query.parameters());
+        Statement bound = ParameterBinder.STANDARD.bindSubscribed(query);
         return Statement.of(
                 "INSERT INTO corrosion_listener_queries VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
                 listener,
                 number,
-                query.sql(),
-                KeyText.encode(parameters),
+                bound.sql(),
+                KeyText.encode(bound.parameters()),
                 KeyText.encode(columns),
                 KeyText.encode(key));
     }

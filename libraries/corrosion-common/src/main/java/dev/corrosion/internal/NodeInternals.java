@@ -3,10 +3,13 @@ package dev.corrosion.internal;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,18 @@ public interface NodeInternals {
     default @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
         return null;
     }
+
+    /**
+     * Returns the open transaction of a connection; null if it has none, or belongs to another database.
+     *
+     * @param connection called only if the source is this node's, or wraps it
+     */
+    default @Nullable OpenTransaction transaction(DataSource source, Supplier<Connection> connection) {
+        return null;
+    }
+
+    /** Calls {@link OpenTransaction#commitEarly} if this thread holds the writer, also in a suspended transaction. */
+    default void releaseWriter() {}
 
     /** Returns whether the transaction would pass others that wait for the writer. Does not block or fail. */
     default boolean hasPriority(List<Statement> statements) {

@@ -6,9 +6,6 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,20 +20,12 @@ public record ParsedStatement(String sql, String verb, List<@Nullable Object> va
     private static final Set<String> WRITES = Set.of("INSERT", "UPDATE", "DELETE", "REPLACE", "WITH");
     private static final Set<String> QUERIES = Set.of("SELECT", "VALUES", "WITH", "EXPLAIN");
 
+    /** Checks and binds a statement that runs once. */
     public static ParsedStatement parse(Statement statement) {
-        return StatementTemplate.of(statement.sql()).with(statement);
-    }
-
-    /** Returns the statement with conditions that match a UUID in either of its forms; see {@link UuidConditions}. */
-    public ParsedStatement withUuidForms() {
-        if (values.stream().noneMatch(UUID.class::isInstance)) {
-            return this;
-        }
-        Set<Integer> uuids = IntStream.rangeClosed(1, values.size())
-                .filter(number -> values.get(number - 1) instanceof UUID)
-                .boxed()
-                .collect(Collectors.toUnmodifiableSet());
-        return new ParsedStatement(UuidConditions.matchBothForms(sql, uuids), verb, values);
+        boolean simple = ParameterBinder.areSimple(statement.parameters())
+                && statement.named().isEmpty();
+        Statement bound = simple ? statement : ParameterBinder.STANDARD.bind(statement);
+        return StatementTemplate.of(bound.sql()).with(bound);
     }
 
     public void requireWrite() {

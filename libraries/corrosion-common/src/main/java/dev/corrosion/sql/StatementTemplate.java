@@ -2,9 +2,9 @@ package dev.corrosion.sql;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
-import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.sql.SqlToken.Kind;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,12 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StatementTemplate {
 
-    private static final int MAX_RECENT = 256;
-
-    /** Length of the longest text that is kept. */
-    private static final int MAX_LENGTH = 4096;
-
-    private static final Map<String, StatementTemplate> RECENT = BoundedMap.lru(MAX_RECENT);
+    private static final RecentTexts<StatementTemplate> RECENT = new RecentTexts<>(StatementTemplate::parse);
 
     private final String original;
     private final String sql;
@@ -45,20 +40,7 @@ final class StatementTemplate {
 
     /** Returns the template of this text, which must contain a single, permitted statement. */
     static StatementTemplate of(String sql) {
-        if (sql.length() > MAX_LENGTH) {
-            return parse(sql);
-        }
-        synchronized (RECENT) {
-            StatementTemplate known = RECENT.get(sql);
-            if (known != null) {
-                return known;
-            }
-        }
-        StatementTemplate parsed = parse(sql);
-        synchronized (RECENT) {
-            RECENT.put(sql, parsed);
-        }
-        return parsed;
+        return RECENT.get(sql);
     }
 
     private static StatementTemplate parse(String sql) {
@@ -95,7 +77,7 @@ final class StatementTemplate {
         return new StatementTemplate(sql, rewritten.toString(), verb, positions, names);
     }
 
-    private static int numbered(String text, String sql) {
+    static int numbered(String text, String sql) {
         try {
             int number = Integer.parseInt(text.substring(1));
             if (number > 0) {
@@ -113,13 +95,35 @@ final class StatementTemplate {
      * @throws CorrosionException if they do not match the parameters
      */
     ParsedStatement with(Statement statement) {
-        List<@Nullable Object> values = names.isEmpty() ? positional(statement) : named(statement);
+        List<@Nullable Object> values = names.isEmpty() ? positional(statement) : named(withNames(statement));
         for (int i = 0; i < values.size(); i++) {
             if (values.get(i) instanceof String text) {
                 UnicodeText.require(i + 1, text);
             }
         }
         return new ParsedStatement(sql, verb, values);
+    }
+
+    /** Returns the named parameters as they are written, in the order of their numbers. */
+    List<String> names() {
+        return List.copyOf(names.values());
+    }
+
+    /** Returns the statement with the original text and these values, which are in the order of the numbers. */
+    Statement statement(List<@Nullable Object> values) {
+        Map<String, @Nullable Object> named = new LinkedHashMap<>();
+        names.keySet().forEach(name -> named.put(name, values.get(named.size())));
+        return new Statement(original, named.isEmpty() ? values : List.of(), named);
+    }
+
+    /** Takes the named values from a map, a record or a bean that is the only positional value. */
+    private Statement withNames(Statement statement) {
+        Object only =
+                statement.parameters().size() == 1 ? statement.parameters().get(0) : null;
+        if (only == null || ParameterValues.isStandard(only) || only instanceof Collection) {
+            return statement;
+        }
+        return Statement.of(original, NamedValues.of(only, names.keySet()));
     }
 
     private List<@Nullable Object> positional(Statement statement) {
@@ -143,8 +147,10 @@ final class StatementTemplate {
         List<@Nullable Object> values = new ArrayList<>(names.size());
         names.forEach((name, text) -> {
             if (!statement.named().containsKey(name)) {
-                throw new CorrosionException("parameter " + text + " has no value; values were passed for "
-                        + statement.named().keySet() + ": " + original);
+                String remedy = statement.parameters().isEmpty()
+                        ? "values were passed for " + statement.named().keySet()
+                        : "pass named values as one Map or record, or write ?";
+                throw new CorrosionException("parameter " + text + " has no value; " + remedy + ": " + original);
             }
             values.add(statement.named().get(name));
         });

@@ -154,8 +154,7 @@ public final class ValueClass {
         Conversion parse = parser(type, "parseIsoString");
         return new ValueClass(
                 String.class,
-                value -> Duration.parse((String) text.invoke(null, unbox.invoke(value)))
-                        .toString(),
+                value -> Duration.parse((String) text.invoke(null, unbox.invoke(value))),
                 content -> box.invoke(null, parse.apply(content)));
     }
 

@@ -24,11 +24,13 @@ import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.ContinuedSubscription;
 import dev.corrosion.internal.NodeInternals;
+import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.spring.LiveStreams;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -293,6 +295,16 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
     @Override
     public @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
         return NodeInternals.of(current()).submit(statements);
+    }
+
+    @Override
+    public @Nullable OpenTransaction transaction(DataSource source, Supplier<Connection> connection) {
+        return NodeInternals.of(node).transaction(source, connection);
+    }
+
+    @Override
+    public void releaseWriter() {
+        NodeInternals.of(node).releaseWriter();
     }
 
     @Override

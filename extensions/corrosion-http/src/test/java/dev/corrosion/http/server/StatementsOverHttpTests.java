@@ -11,6 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests transactions and queries over HTTP/1.1. */
 @NullUnmarked
@@ -63,6 +65,34 @@ class StatementsOverHttpTests {
                         "{\"row\":[4,[4,\"[1,300]\",null,[]]]}",
                         "{\"row\":[5,[5,\"{\\\"a\\\":[true]}\",1.8446744073709552E19,null]]}",
                         "{\"eoq\":{\"time\":0}}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            title       | ["a", "b"]           | 2
+            id          | [1, 2]               | 2
+            id          | [1, 300]             | 1
+            id          | []                   | 0
+            data        | [1, 2]               | 1
+            data        | [[1, 2], [3]]        | 2
+            (id, title) | [[1, "a"], [2, "x"]] | 1
+            (id, id)    | [[1, 1], [2, 3]]     | 1
+            """)
+    void anArrayAfterInStandsForItsElements(String column, String array, int matching) {
+        node.corrosion.write(Statement.of(
+                "INSERT INTO todo (id, title, data) VALUES (1, 'a', x'0102'), (2, 'b', x'03'), (3, 'c', x'04')"));
+
+        assertThat(node.post(
+                                "/v1/queries",
+                                "[\"SELECT count(*) FROM todo WHERE %s IN (:v)\", {\"v\": %s}]"
+                                        .formatted(column, array))
+                        .body())
+                .contains("[1,[" + matching + "]]");
+        assertThat(node.post(
+                                "/v1/transactions",
+                                "[[\"DELETE FROM todo WHERE %s NOT IN (?)\", [%s]]]".formatted(column, array))
+                        .body())
+                .contains("\"rows_affected\":" + (3 - matching));
     }
 
     @Test

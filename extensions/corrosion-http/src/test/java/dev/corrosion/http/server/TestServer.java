@@ -45,7 +45,7 @@ public final class TestServer implements AutoCloseable {
         return new TestServer(directory, options, HttpServerOptions.of("127.0.0.1", 0));
     }
 
-    static TestServer start(Path directory, HttpApiOptions options, String schema) {
+    public static TestServer start(Path directory, HttpApiOptions options, String schema) {
         return new TestServer(node(directory).schema(schema), options, HttpServerOptions.of("127.0.0.1", 0));
     }
 

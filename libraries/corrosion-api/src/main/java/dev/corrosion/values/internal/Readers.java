@@ -19,6 +19,7 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Date;
+import java.util.TimeZone;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,17 @@ public final class Readers {
 
     public static String text(Object value) {
         return value instanceof byte[] bytes ? new String(bytes, UTF_8) : value.toString();
+    }
+
+    /** Also reads a name that older nodes store as a JSON string. */
+    static String unquoted(Object value) {
+        return text(value).replace("\"", "");
+    }
+
+    static TimeZone timeZone(Object value) {
+        String id = unquoted(value);
+        TimeZone zone = TimeZone.getTimeZone(id); // GMT if the ID is unknown, which ZoneId refuses
+        return zone.getID().equals(id) ? zone : TimeZone.getTimeZone(ZoneId.of(id));
     }
 
     static byte[] bytes(Object value) {

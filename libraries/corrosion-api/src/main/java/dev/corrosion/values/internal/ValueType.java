@@ -10,6 +10,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.URL;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.sql.Time;
 import java.sql.Timestamp;
@@ -34,9 +35,11 @@ import java.time.temporal.TemporalAmount;
 import java.util.Calendar;
 import java.util.Currency;
 import java.util.Date;
+import java.util.GregorianCalendar;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TimeZone;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -122,8 +125,14 @@ public record ValueType(
             row(Time.class, Kind.JDBC_TIME, Writers::time, value -> Readers.time(value, null)),
             row(Timestamp.class, Kind.JDBC_TIME, Writers::instant, value -> Readers.timestamp(value, null)),
             row(Date.class, Kind.JDBC_TIME, Writers::instant, Readers::utilDate),
-            row(Calendar.class, Kind.OTHER, calendar -> calendar.toInstant().toString(), null),
+            row(
+                    Calendar.class,
+                    Kind.OTHER,
+                    calendar -> calendar.toInstant().toString(),
+                    value -> GregorianCalendar.from(zoned(value))),
             row(Locale.class, Kind.OTHER, Locale::toLanguageTag, value -> Locale.forLanguageTag(text(value))),
+            row(TimeZone.class, Kind.OTHER, TimeZone::getID, Readers::timeZone),
+            row(Charset.class, Kind.OTHER, Charset::name, value -> Charset.forName(Readers.unquoted(value))),
             asText(Character.class, Kind.OTHER, Readers::character),
             asText(ActorId.class, Kind.OTHER, value -> new ActorId(Readers.uuid(value))),
             asText(Currency.class, Kind.OTHER, value -> Currency.getInstance(text(value))),
@@ -131,7 +140,7 @@ public record ValueType(
             asText(URL.class, Kind.OTHER, null),
             asText(TemporalAccessor.class, Kind.TIME_PART, null),
             asText(TemporalAmount.class, Kind.BASIC, null),
-            asText(Path.class, Kind.OTHER, null),
+            asText(Path.class, Kind.OTHER, value -> Path.of(text(value))),
             asText(CharSequence.class, Kind.OTHER, null));
 
     private static final ValueType ANY = row(Object.class, Kind.UNSUPPORTED, Writers::unsupported, value -> value);

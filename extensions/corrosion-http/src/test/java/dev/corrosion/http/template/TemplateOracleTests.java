@@ -1,0 +1,206 @@
+package dev.corrosion.http.template;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.corrosion.http.template.Ways.Way;
+import dev.corrosion.spring.CorrosionTemplate;
+import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/**
+ * Compares the template, with a node and with an agent, and JDBC with Spring's {@link JdbcClient} on H2: each Java type in
+ * each place of a statement. {@code -Dtemplate.seeds=100} runs more seeds.
+ */
+@NullUnmarked
+@Tag("medium")
+@ExtendWith(OutputCaptureExtension.class)
+class TemplateOracleTests {
+
+    private static final int ROWS = 12;
+
+    private static final List<String> CONDITIONS = List.of(
+            "# = :a",
+            ":a <> #",
+            "# < :a",
+            "# <= :a",
+            "# > :a",
+            "NOT # >= :a",
+            ":a > #",
+            "# BETWEEN :a AND :b",
+            "# NOT BETWEEN :a AND :b",
+            ":a BETWEEN # AND #",
+            "# IN (:list)",
+            "# NOT IN (:list)",
+            "# IN (:a, :b)",
+            "# NOT IN (:list, :nothing)",
+            "(id, #) IN (:tuples)",
+            "# = :nothing",
+            "# IS NOT DISTINCT FROM :nothing",
+            "# IS DISTINCT FROM :a",
+            "id IN (SELECT id FROM t WHERE # >= :a ORDER BY id LIMIT :limit)");
+
+    private static Ways ways;
+    private static SingleConnectionDataSource database;
+    private static JdbcClient h2;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        ways = new Ways(directory, """
+                CREATE TABLE t (id INTEGER PRIMARY KEY, v_text TEXT, v_integer INTEGER, v_real REAL, v_numeric NUMERIC, v_blob BLOB);
+                CREATE INDEX t_text ON t (v_text);""");
+        database = new SingleConnectionDataSource("jdbc:h2:mem:", true);
+        h2 = JdbcClient.create(database);
+    }
+
+    @AfterAll
+    static void stop() {
+        ways.close();
+        database.destroy();
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.corrosion.http.template.OracleType#all")
+    void givesTheRowsOfH2(OracleType type, CapturedOutput log) throws ReflectiveOperationException {
+        for (int seed = 1; seed <= Integer.getInteger("template.seeds", 1); seed++) {
+            Random random = new Random(Objects.hash(seed, type.toString()));
+            List<Object> rows = Stream.generate(() -> type.values().apply(random))
+                    .limit(ROWS)
+                    .toList();
+            insert(type, rows);
+            readBack(type, rows);
+            List<String> conditions = new ArrayList<>(CONDITIONS);
+            if (type.h2Type().equals("VARCHAR")) {
+                conditions.addAll(List.of("# LIKE :a", "# LIKE :a || '%'"));
+            }
+            for (String condition : conditions) {
+                String label = "/* " + type + ", condition " + conditions.indexOf(condition) + " */";
+                String sql = "SELECT id " + label + " FROM t WHERE " + condition.replace("#", type.column())
+                        + " ORDER BY id";
+                long choice = random.nextLong();
+                Map<String, Object> values = parameters(type, rows, new Random(choice), value -> value);
+                List<Integer> found = queryOnEachWay(sql, values);
+                List<Integer> expected = h2.sql(sql)
+                        .params(parameters(type, rows, new Random(choice), type.forH2()))
+                        .query(Integer.class)
+                        .list();
+
+                if (log.getAll().contains(label)) {
+                    assertThat(type.warns()).as("a warning for " + sql).isTrue();
+                } else {
+                    assertThat(found)
+                            .as("seed %d: %s with %s over %s", seed, sql, values, rows)
+                            .isEqualTo(expected);
+                }
+            }
+        }
+    }
+
+    private static void insert(OracleType type, List<Object> rows) {
+        h2.sql("DROP TABLE IF EXISTS t").update();
+        h2.sql("CREATE TABLE t (id INTEGER PRIMARY KEY, " + type.column() + " " + type.h2Type() + ")")
+                .update();
+        ways.jdbc.sql("DELETE FROM t").update();
+        String sql = "INSERT INTO t (id, " + type.column() + ") VALUES (?, ?)";
+        for (int id = 0; id <= ROWS; id++) {
+            Object value = id < ROWS ? rows.get(id) : null;
+            h2.sql(sql)
+                    .params(id, value == null ? null : type.forH2().apply(value))
+                    .update();
+            if (id % 3 == 2) {
+                ways.jdbc.sql(sql).params(id, value).update();
+            } else {
+                ways.of(Way.values()[id % 3])
+                        .execute(sql, id, id % 2 == 0 ? value : Optional.of(value))
+                        .block();
+            }
+        }
+    }
+
+    private static void readBack(OracleType type, List<Object> rows) throws ReflectiveOperationException {
+        List<RecordComponent> components = List.of(OracleType.Values.class.getRecordComponents());
+        RecordComponent own = components.stream()
+                .filter(one -> one.getType() == type.type())
+                .findFirst()
+                .orElseThrow();
+        String columns = components.stream()
+                .map(one -> (one.equals(own) ? type.column() : "NULL") + " AS " + one.getName())
+                .collect(Collectors.joining(", "));
+        for (Way way : Way.values()) {
+            List<OracleType.Values> read = ways.of(way)
+                    .query(OracleType.Values.class, "SELECT " + columns + " FROM t ORDER BY id")
+                    .collectList()
+                    .block();
+            for (int id = 0; id <= ROWS; id++) {
+                Object value = own.getAccessor().invoke(read.get(id));
+                assertThat((Object) ways.of(way)
+                                .queryOne(type.type(), "SELECT " + type.column() + " FROM t WHERE id = ?", id)
+                                .block())
+                        .isEqualTo(value);
+                if (value instanceof BigDecimal decimal && !type.column().equals("v_text")) {
+                    value = decimal.setScale(2); // a number has no trailing zeros
+                }
+                assertThat(value).isEqualTo(id < ROWS ? rows.get(id) : null);
+            }
+        }
+    }
+
+    private static Map<String, Object> parameters(
+            OracleType type, List<Object> rows, Random random, UnaryOperator<Object> conversion) {
+        Supplier<Object> any = () ->
+                conversion.apply(random.nextInt(4) == 0 ? type.values().apply(random) : rows.get(random.nextInt(ROWS)));
+        Map<String, Object> values = new HashMap<>();
+        values.put("a", any.get());
+        values.put("b", any.get());
+        values.put("nothing", null);
+        values.put("list", Stream.generate(any).limit(1 + random.nextInt(5)).toList());
+        values.put(
+                "limit",
+                List.of(0, 1L, (short) 2, BigInteger.TEN, new BigDecimal("3")).get(random.nextInt(5)));
+        values.put(
+                "tuples",
+                random.ints(4, 0, ROWS)
+                        .mapToObj(id -> new Object[] {id, id % 2 == 0 ? any.get() : conversion.apply(rows.get(id))})
+                        .toList());
+        return values;
+    }
+
+    private static List<Integer> queryOnEachWay(String sql, Map<String, Object> values) {
+        List<Integer> found =
+                ways.jdbc.sql(sql).params(values).query(Integer.class).list();
+        for (Way way : Way.values()) {
+            CorrosionTemplate template = ways.of(way);
+            assertThat(template.query(Integer.class, sql, values).collectList().block())
+                    .as("query, %s: %s with %s", way, sql, values)
+                    .isEqualTo(found);
+            assertThat(template.live(Integer.class, sql, values).blockFirst())
+                    .as("live, %s: %s with %s", way, sql, values)
+                    .isEqualTo(found);
+        }
+        return found;
+    }
+}

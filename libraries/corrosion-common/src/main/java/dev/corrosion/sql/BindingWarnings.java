@@ -1,0 +1,97 @@
+package dev.corrosion.sql;
+
+import dev.corrosion.internal.Texts;
+import dev.corrosion.sql.ParameterUses.Use;
+import java.time.DayOfWeek;
+import java.time.Instant;
+import java.time.Month;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalAmount;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns once for each statement whose result may be wrong, since SQLite compares the stored form of a value. */
+final class BindingWarnings {
+
+    private static final Logger log = LoggerFactory.getLogger(ParameterBinder.class);
+
+    /** Generated statements may all differ. */
+    private static final int MAX_WARNINGS = 1000;
+
+    private static final int MAX_SQL_LENGTH = 4000;
+    private static final Set<Integer> WARNED = ConcurrentHashMap.newKeySet();
+
+    private BindingWarnings() {}
+
+    static void check(String sql, String parameter, Object value, String stored, Use use) {
+        String problem = use == Use.OTHER ? null : problem(value, stored, use);
+        if (problem != null && WARNED.size() < MAX_WARNINGS && WARNED.add(Objects.hash(sql, problem))) {
+            log.warn(
+                    "Parameter {} ({}) {}. Statement: {}",
+                    Texts.printable(parameter),
+                    value.getClass().getSimpleName(),
+                    problem,
+                    Texts.oneLine(Texts.shortened(sql, MAX_SQL_LENGTH)));
+        }
+    }
+
+    private static @Nullable String problem(Object value, String stored, Use use) {
+        if (!ParameterValues.isStandard(value)) {
+            return jsonProblem(stored, use);
+        }
+        if (use != Use.EQUALITY
+                && value instanceof TemporalAccessor
+                && !(value instanceof ZoneOffset)
+                && stored.startsWith("+")) {
+            return "is after the year 9999, so its text sorts before all other dates. Use a date up to 9999-12-31, or NULL";
+        }
+        if (use == Use.STORED) {
+            return null;
+        }
+        if (value instanceof OffsetDateTime || value instanceof OffsetTime) {
+            return "is compared as text, which gives wrong rows for other offsets. Write unixepoch(column, 'subsec') and"
+                    + " unixepoch(?, 'subsec') on the two sides, or store and pass an Instant";
+        }
+        if (value instanceof ZonedDateTime) {
+            return "is compared as text, which gives wrong rows for other zones. Pass toInstant(), and write"
+                    + " unixepoch(substr(column, 1, instr(column || '[', '[') - 1), 'subsec') and unixepoch(?, 'subsec')"
+                    + " on the two sides, or store and pass an Instant";
+        }
+        return use == Use.RANGE ? orderProblem(value) : null;
+    }
+
+    private static @Nullable String orderProblem(Object value) {
+        if (value instanceof Instant) {
+            return "is compared as text, which gives wrong rows within a second. Give the parameter one side of the"
+                    + " comparison alone, as in column >= ?, or write unixepoch(..., 'subsec') around both sides";
+        }
+        if (value instanceof TemporalAmount) {
+            return "is compared as text, by which PT9S is more than PT1H. Store a number in an INTEGER column, and write"
+                    + " column_millis > ? with toMillis(), or with the days of a Period";
+        }
+        if (value instanceof Month || value instanceof DayOfWeek) {
+            return "is compared by its name. Write column IN (?) with the wanted values, or store and pass getValue()";
+        }
+        return null;
+    }
+
+    private static @Nullable String jsonProblem(String stored, Use use) {
+        if (stored.startsWith("\"")) {
+            return "is a JSON string with quotes, so it differs from the same text without them. Pass a String, or"
+                    + " declare a Converter in CorrosionConversions. To keep the quotes, write json(?)";
+        }
+        if (use != Use.STORED && (stored.startsWith("[") || stored.startsWith("{"))) {
+            return "is compared as one JSON text. To compare the elements of a list, write column IN (?). To compare"
+                    + " JSON, write json(?)";
+        }
+        return null;
+    }
+}

@@ -1,0 +1,112 @@
+package dev.corrosion.sql;
+
+import dev.corrosion.CorrosionException;
+import dev.corrosion.Statement;
+import dev.corrosion.WriteException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns a statement with Java values into one with SQLite's values. The template, listeners, the node, the client of an
+ * agent, JDBC and the HTTP API all bind through this class, so a value means the same on each way.
+ *
+ * <p>The result is ordinary SQL, which an agent of any version runs, and which a second binding leaves as it is. Its text
+ * differs only where one SQLite value cannot stand for the Java value; see {@link Binding}.
+ *
+ * <p>The methods throw an {@link IllegalArgumentException} that names the parameter if a value cannot be bound.
+ */
+public final class ParameterBinder {
+
+    /** Most values that sqlite-jdbc accepts in a statement. */
+    public static final int MAX_VALUES = 250_000;
+
+    /** Binds the types that {@link Statement} lists, and refuses all others. */
+    public static final ParameterBinder STANDARD = new ParameterBinder(value -> value, SqlValues::stored);
+
+    /** Converts a value that is not null. */
+    public interface Conversion {
+        @Nullable Object apply(Object value);
+    }
+
+    private final ParameterValues values;
+
+    /**
+     * @param custom gets values first, and returns those that it does not convert
+     * @param fallback returns a SQLite value for a type that has no standard form
+     */
+    public ParameterBinder(Conversion custom, Conversion fallback) {
+        this.values = new ParameterValues(custom, fallback);
+    }
+
+    /** Binds a statement that runs once. */
+    public Statement bind(Statement statement) {
+        return bind(statement, true);
+    }
+
+    /**
+     * Binds a subscribed query. It finds a UUID only as text: with two forms, {@code id = ?} would be a list, by which
+     * changes are routed only if the query has no other equality.
+     */
+    public Statement bindSubscribed(Statement query) {
+        return bind(query, false);
+    }
+
+    private Statement bind(Statement statement, boolean binaryUuids) {
+        if (areSimple(statement.parameters()) && areSimple(statement.named().values())) {
+            return map(statement, SqlValues::stored);
+        }
+        StatementTemplate template = StatementTemplate.of(statement.sql());
+        ParsedStatement parsed = template.with(statement);
+        Statement bound =
+                new Binding(values, parsed.sql(), statement.sql(), template.names(), binaryUuids).of(parsed.values());
+        return bound.sql().equals(parsed.sql()) ? template.statement(bound.parameters()) : bound;
+    }
+
+    /** Binds values by the indexes that SQLite gives to the parameters, as JDBC does. A missing value is NULL. */
+    public Statement bindByIndex(String sql, List<@Nullable Object> parameters) {
+        return new Binding(values, sql, sql, List.of(), true).of(parameters);
+    }
+
+    /** Binds the statements of a transaction, and reports wrong SQL as the node would. */
+    public static List<Statement> bindWrites(List<Statement> statements, UnaryOperator<Statement> binder) {
+        List<Statement> bound = new ArrayList<>(statements.size());
+        for (Statement statement : statements) {
+            try {
+                bound.add(binder.apply(statement));
+            } catch (CorrosionException e) {
+                String which = SqliteMessages.statementPrefix(bound.size(), statements.size());
+                throw new WriteException(which + e.getMessage(), bound.size(), e);
+            }
+        }
+        return bound;
+    }
+
+    /** Returns an equivalent value that does not change with the given one, for a statement that runs later. */
+    public @Nullable Object snapshot(@Nullable Object value) {
+        return values.snapshot(value);
+    }
+
+    /** Returns whether each value has one form, wherever it stands. */
+    public static boolean areSimple(Collection<? extends @Nullable Object> values) {
+        for (Object value : values) {
+            if (!ParameterValues.isSimple(value)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Converts each value of a statement without a look at its text. */
+    public static Statement map(Statement statement, Conversion conversion) {
+        List<@Nullable Object> positional = new ArrayList<>();
+        statement.parameters().forEach(value -> positional.add(value == null ? null : conversion.apply(value)));
+        Map<String, @Nullable Object> named = new LinkedHashMap<>();
+        statement.named().forEach((name, value) -> named.put(name, value == null ? null : conversion.apply(value)));
+        return new Statement(statement.sql(), positional, named);
+    }
+}
