@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Versions that were announced but have not arrived. Each gets some time to arrive, then the announcing peers are asked
- * in turn; after {@link #MAX_ATTEMPTS} it is left to anti-entropy.
+ * in turn; after {@link #MAX_ATTEMPTS}, and one for each peer, it is left to anti-entropy.
  */
 final class MissingVersions {
 
@@ -35,10 +35,15 @@ final class MissingVersions {
     private static final class Entry {
         private final List<Announcer> announcers = new ArrayList<>(1);
         private long due = NEVER;
+
+        /** Requests so far. A further announcer does not set it back, since each may still be answered. */
         private int attempts;
 
+        /** Position in the rounds through the announcers. */
+        private int turn;
+
         boolean isGivenUp() {
-            return attempts >= Math.max(MAX_ATTEMPTS, announcers.size());
+            return attempts >= MAX_ATTEMPTS && turn >= announcers.size();
         }
     }
 
@@ -64,18 +69,18 @@ final class MissingVersions {
         if (entry.announcers.stream().allMatch(Announcer::far) && !far) {
             // A peer in this region answers before a peer in another region, even if that one has been asked.
             entry.announcers.clear();
-            entry.attempts = 0;
+            entry.turn = 0;
         }
         if (entry.announcers.size() < MAX_ANNOUNCERS
                 && entry.announcers.stream().noneMatch(known -> known.address().equals(by) || (far && !known.far()))) {
-            if (entry.attempts >= entry.announcers.size()) { // the others have been asked in vain, so this one is next
-                entry.attempts = entry.announcers.size();
-                entry.due = Math.min(entry.due, now + (entry.attempts == 0 ? patience : retry));
+            if (entry.turn >= entry.announcers.size()) { // the others have been asked in vain, so this one is next
+                entry.turn = entry.announcers.size();
+                entry.due = Math.min(entry.due, now + (entry.turn == 0 ? patience : retry));
                 wake = Math.min(wake, entry.due);
             }
             entry.announcers.add(new Announcer(by, far, retry));
         }
-        if (entry.attempts == 0) {
+        if (entry.turn == 0) {
             entry.due = Math.min(entry.due, now + patience);
             wake = Math.min(wake, entry.due);
         }
@@ -102,8 +107,9 @@ final class MissingVersions {
                     all.remove();
                     continue;
                 }
-                Announcer asked = entry.announcers.get(entry.attempts % entry.announcers.size());
+                Announcer asked = entry.announcers.get(entry.turn % entry.announcers.size());
                 outbox.want(asked.address(), next.getKey());
+                entry.turn++;
                 entry.attempts++;
                 entry.due = now + pause(entry, asked.retryNanos());
             }
@@ -116,7 +122,7 @@ final class MissingVersions {
      * then; the pauses then grow, because slow answers are more likely, and further requests would slow them down more.
      */
     private static long pause(Entry entry, long retry) {
-        return entry.isGivenUp() ? GIVEN_UP_NANOS : retry << Math.max(0, entry.attempts - 2);
+        return entry.isGivenUp() ? GIVEN_UP_NANOS : retry << Math.max(0, entry.turn - 2);
     }
 
     long wake() {

@@ -241,6 +241,27 @@ class BroadcastTest {
     }
 
     @Test
+    void asksEachLateAnnouncerOnce() {
+        view(LARGE);
+        Have have = new Have(List.of(new VersionId(actor(1), 1)));
+        int[] far = IntStream.range(1, LARGE)
+                .filter(node -> !routes(LARGE).isNear(actor(node)))
+                .toArray();
+        List<InetSocketAddress> asked = new ArrayList<>();
+        for (int announcer : List.of(far[0], far[1], sameRegion(1), sameRegion(2))) {
+            sends(received(announcer, have));
+            for (int i = 0; i < 300; i++) {
+                now += Duration.ofMillis(10).toNanos();
+                sends(new Tick()).forEach(send -> asked.addAll(send.to()));
+            }
+        }
+
+        assertThat(asked)
+                .hasSize(MissingVersions.MAX_ATTEMPTS + 3)
+                .endsWith(address(far[1]), address(sameRegion(1)), address(sameRegion(2)));
+    }
+
+    @Test
     void doesNotRequestVersionThatArrivesInTime() {
         view(LARGE);
         VersionId id = new VersionId(actor(1), 1);
