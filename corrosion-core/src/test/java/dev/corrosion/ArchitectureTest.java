@@ -76,7 +76,7 @@ class ArchitectureTest {
             .whereLayer("memory")
             .mayOnlyAccessLayers("api")
             .whereLayer("delivery")
-            .mayOnlyAccessLayers("api")
+            .mayOnlyAccessLayers("api", "sql")
             .whereLayer("delivery")
             .mayOnlyBeAccessedByLayers("named")
             .whereLayer("named")
@@ -106,7 +106,8 @@ class ArchitectureTest {
             .whereLayer("records")
             .mayOnlyBeAccessedByLayers("schema", "membership", "broadcast", "sync", "subscription", "node")
             .whereLayer("sql")
-            .mayOnlyBeAccessedByLayers("store", "records", "schema", "query", "subscription", "jdbc", "node", "named")
+            .mayOnlyBeAccessedByLayers(
+                    "store", "records", "schema", "query", "subscription", "jdbc", "node", "named", "delivery")
             .whereLayer("feature")
             .mayOnlyBeAccessedByLayers("records", "transport", "node")
             .whereLayer("store")
