@@ -63,7 +63,7 @@ final class TransactionParticipation {
         warn(
                 "was created in a transaction, but is subscribed after its end or on another thread, as when a"
                         + " @Transactional method returns the Mono or Flux" + SEPARATE
-                        + ", or call block() within the method",
+                        + ", or call block() on the thread of the method",
                 statements);
         return null;
     }
@@ -145,6 +145,9 @@ final class TransactionParticipation {
                         && holder.getConnectionHandle() != null) {
                     OpenTransaction transaction = node.transaction(source, holder::getConnection);
                     if (transaction != null) {
+                        if (holder.hasTimeout()) {
+                            holder.getTimeToLiveInMillis(); // throws after the deadline, and forces a rollback
+                        }
                         return transaction;
                     }
                 }

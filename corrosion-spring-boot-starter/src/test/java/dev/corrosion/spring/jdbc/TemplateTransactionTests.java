@@ -187,6 +187,14 @@ class TemplateTransactionTests {
     }
 
     @Test
+    void aCallAfterTheTimeoutFails() {
+        transaction.setTimeout(0);
+
+        assertThatThrownBy(() -> transaction.execute(status -> insert("a").block())).hasMessageContaining("timed out");
+        assertThat(ids()).isEmpty();
+    }
+
+    @Test
     void warnsOnceOfAReturnedMono(CapturedOutput log) {
         transaction.execute(status -> insert("a").then(insert("b"))).block();
 

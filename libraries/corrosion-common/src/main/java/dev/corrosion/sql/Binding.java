@@ -1,5 +1,7 @@
 package dev.corrosion.sql;
 
+import java.util.Collection;
+
 import dev.corrosion.Statement;
 import dev.corrosion.sql.Operands.Span;
 import dev.corrosion.sql.ParameterUses.Comparison;
@@ -129,7 +131,10 @@ final class Binding {
 
     private String parameter(int number, Use use) {
         Object value = value(number);
-        Object stored = stored(value, use);
+        Object stored = stored(value, use == Use.WITHIN_IN ? Use.OTHER : use);
+        if (use == Use.WITHIN_IN && value != null && stored instanceof String && (value instanceof Collection || value.getClass().isArray())) {
+            throw new IllegalArgumentException("a list stands for its elements only in IN (?), without SELECT, VALUES or a function. To compare it as one JSON text, write json(?)");
+        }
         Integer known = renumbered.putIfAbsent(number, bound.size() + 1);
         boolean same = known != null && Objects.deepEquals(bound.get(known - 1), stored);
         rewritten |= known != null && !same;

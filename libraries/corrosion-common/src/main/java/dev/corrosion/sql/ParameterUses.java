@@ -29,6 +29,8 @@ final class ParameterUses {
         EQUALITY,
         /** Operand of {@code <}, {@code <=}, {@code >}, {@code >=} or BETWEEN. */
         RANGE,
+        /** Somewhere else within the parentheses of an IN, but no argument of a JSON function. */
+        WITHIN_IN,
         OTHER
     }
 
@@ -183,7 +185,22 @@ final class ParameterUses {
                 return Use.STORED;
             }
         }
-        return Use.OTHER;
+        return isWithinIn(parameter) ? Use.WITHIN_IN : Use.OTHER;
+    }
+
+    private boolean isWithinIn(int parameter) {
+        int at = parameter;
+        for (int depth = 0; at != NONE && depth < MAX_DEPTH && !tokens.word(parameter + 1).startsWith("->"); depth++) {
+            boolean isResult = Set.of("", "SELECT", "VALUES").contains(tokens.clause(at));
+            at = tokens.parent(at);
+            if (!isResult || tokens.word(at - 1).startsWith("JSON")) {
+                return false;
+            }
+            if (tokens.is(at - 1, "IN")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the parenthesis, choice or CASE that passes the value of this expression on. */

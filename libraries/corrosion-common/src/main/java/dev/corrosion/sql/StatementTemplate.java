@@ -123,7 +123,14 @@ final class StatementTemplate {
         if (only == null || ParameterValues.isStandard(only) || only instanceof Collection) {
             return statement;
         }
-        return Statement.of(original, NamedValues.of(only, names.keySet()));
+        Map<String, @Nullable Object> named = NamedValues.of(only, names.keySet());
+        names.forEach((name, text) -> {
+            if (!named.containsKey(name)) {
+                String source = only instanceof Map<?, ?> map ? "the Map with the keys " + map.keySet() : only.getClass().getName();
+                throw new CorrosionException("parameter " + text + " has no value in " + source + ": " + original);
+            }
+        });
+        return Statement.of(original, named);
     }
 
     private List<@Nullable Object> positional(Statement statement) {

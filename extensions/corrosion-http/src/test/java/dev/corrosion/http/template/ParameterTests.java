@@ -151,6 +151,12 @@ class ParameterTests {
                 .containsExactly(Row.of(List.of("id"), "c"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"VALUES (?)", "SELECT ?", "lower(?)"})
+    void refusesAListThatInWouldTakeForOneValue(String content) {
+        assertThatThrownBy(() -> execute("DELETE FROM t WHERE id NOT IN (" + content + ")", List.of("a"))).hasMessageContainingAll("parameter 1", "only in IN (?)");
+    }
+
     @Test
     void findsTuples() {
         assertThat(ids("(id, n) IN (?)", List.of(new Object[] {"a", 1}, List.of("b", 9), new Pair("c", 3))))
