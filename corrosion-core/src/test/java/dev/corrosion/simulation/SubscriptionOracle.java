@@ -70,7 +70,7 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
     private final OracleReloads reloads;
     private final OracleSchema schema;
     private final OracleWrites writes;
-    private final World world;
+    final World world;
     private final boolean installsSnapshots;
     private final boolean smallLimits;
     private final Duration quiet;
@@ -534,9 +534,13 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
         machine.start();
     }
 
-    private void end() {
+    /** Ends all faults, and checks the nodes and their subscribers once they agree. */
+    void end() {
         addToScript("-- the end");
         world.links.heal();
+        if (!world.runUntil(() -> world.machines.stream().noneMatch(Machine::isLeaving), AGREEMENT)) {
+            throw new AssertionError("a node does not stop within " + AGREEMENT);
+        }
         world.machines.stream().filter(machine -> machine.running() == null).forEach(this::start);
         world.run(FLUSHED);
         if (changing) {

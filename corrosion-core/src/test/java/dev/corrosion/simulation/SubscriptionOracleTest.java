@@ -111,6 +111,19 @@ class SubscriptionOracleTest {
     }
 
     @Test
+    void endsHistoryWhileANodeIsStopping(@TempDir Path directory) {
+        try (SubscriptionOracle oracle = new SubscriptionOracle(1, directory, PlantedBug.NONE)) {
+            Machine stopping = oracle.world.machines.get(0);
+            oracle.world.machines.forEach(Machine::start);
+            stopping.leave();
+
+            oracle.end();
+
+            assertThat(stopping.starts()).isEqualTo(2);
+        }
+    }
+
+    @Test
     void detectsMissingChange(@TempDir Path directory) {
         assertDetected(
                 directory,
