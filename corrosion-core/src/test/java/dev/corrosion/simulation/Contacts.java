@@ -18,6 +18,9 @@ final class Contacts implements Invariant {
         /** When its node has started, or last got a message. */
         long lastContact;
 
+        /** Time for which earlier runs on its volume were open after the last message. */
+        long earlierSilence;
+
         /** Nodes that have sent it a message in this run, and those of them that have not left in order. */
         boolean hasHadPeers;
 
@@ -47,6 +50,7 @@ final class Contacts implements Invariant {
 
     void volumeChanged(Machine machine, boolean named, boolean restored) {
         port(machine, named).isShared = restored;
+        port(machine, named).earlierSilence = 0;
     }
 
     void networkChanged() {
@@ -65,6 +69,8 @@ final class Contacts implements Invariant {
     @Override
     public void stopping(NodeRun process) {
         InetSocketAddress address = address(process.machine(), process.isNamed());
+        Port own = port(process.machine(), process.isNamed());
+        own.earlierSilence = silence(own);
         if (process.machine().isLeaving()) {
             ports.forEach((other, port) -> port.peers.removeIf(peer ->
                     peer.equals(address) && !world.links.apply(address, other).cut()));
@@ -76,6 +82,7 @@ final class Contacts implements Invariant {
         Port port = ports.get(delivery.to());
         if (port != null && !delivery.from().equals(delivery.to())) {
             port.lastContact = world.time.now();
+            port.earlierSilence = 0;
             port.hasHadPeers = true;
             port.isShared = true;
             Machine sender = world.machineAt(delivery.from());
@@ -88,9 +95,11 @@ final class Contacts implements Invariant {
     /** Returns whether a node has never been in a cluster, or has heard of none for as long as members are remembered. */
     boolean isClusterOfOne(NodeRun process) {
         Port port = port(process.machine(), process.isNamed());
-        return !port.isShared
-                || world.time.now() - port.lastContact
-                        >= world.membership.retention().toNanos() - RECENT;
+        return !port.isShared || silence(port) >= world.membership.retention().toNanos() - RECENT;
+    }
+
+    private long silence(Port port) {
+        return port.earlierSilence + world.time.now() - port.lastContact;
     }
 
     /** Returns whether a node is part of a cluster, or the last of one, that does not reach any of these machines. */

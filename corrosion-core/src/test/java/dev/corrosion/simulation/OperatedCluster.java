@@ -149,6 +149,25 @@ final class OperatedCluster {
         return next;
     }
 
+    /** Lets the nodes that start from now on move the tables to the named database. */
+    void beginMove() {
+        oracle.named = true;
+        existingTables = ExistingTables.MOVE;
+        backups.clear();
+    }
+
+    /** Returns whether the nodes agree on the moved tables. */
+    boolean endMove() {
+        if (!settle()) {
+            return false;
+        }
+        existingTables = ExistingTables.IGNORE;
+        if (agent != null) {
+            oracle.owedBy(agent).clear(); // it does not hold the named database, and a move is never repeated
+        }
+        return true;
+    }
+
     /** Does what the schedule does when a backup is due. */
     void backUpOnSchedule(NodeRun process) {
         BackupStep step = BackupStep.of(process.node().syncState(), BackupStep.PATIENCE);

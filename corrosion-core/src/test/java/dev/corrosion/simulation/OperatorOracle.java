@@ -79,6 +79,11 @@ final class OperatorOracle implements Invariant {
 
     record Write(RowKey key, long value, long at, Machine machine, ActorId actor, long version) {
 
+        /** Two nodes can write the same value, and a row does not show whose it is. */
+        boolean covers(Write other) {
+            return key.equals(other.key) && value >= other.value;
+        }
+
         boolean isIn(Map<ActorId, NodeStatus.Versions> versions) {
             NodeStatus.Versions held = versions.get(actor);
             return held != null
@@ -145,13 +150,23 @@ final class OperatorOracle implements Invariant {
                 .toList();
     }
 
+    /** Returns the nodes that keep the application's tables without declaring them. */
+    private List<NodeRun> agents() {
+        return world.running().stream()
+                .filter(process -> !named && process.isOf(""))
+                .toList();
+    }
+
     /** A damaged node is not ready, and owes nothing. */
     private boolean isJudged(NodeRun process) {
         return process == node(process.machine()) && !process.database().isDamaged();
     }
 
     static Map<RowKey, Long> rows(NodeRun process) {
-        return rows(process, TABLES);
+        // An agent has no tables until it has learned of them.
+        boolean hasTables =
+                !process.isOf("") || process.node().status().tables().containsAll(List.of(TABLES));
+        return hasTables ? rows(process, TABLES) : Map.of();
     }
 
     static Map<RowKey, Long> rows(NodeRun process, String... tables) {
@@ -202,6 +217,10 @@ final class OperatorOracle implements Invariant {
         if (status.counters().getOrDefault("corrosion.verify.rows.diverged", 0L) > 0) {
             findings.add(Check.NO_DIVERGENCE, process.machine() + ": " + status.warnings());
         }
+        addDebt(process, status);
+    }
+
+    private void addDebt(NodeRun process, NodeStatus status) {
         Map<ActorId, NodeStatus.Versions> versions = status.versions();
         Map<RowKey, Long> rows = rows(process);
         writes.stream()
@@ -287,18 +306,12 @@ final class OperatorOracle implements Invariant {
     /** A node that stops without a warning may lose its disk, so other volumes must owe all that its own does. */
     private void checkHandOver(NodeRun process) {
         nodes().forEach(this::observe);
-        for (NodeRun agent : world.running()) {
-            if (!named && agent.machine().schema.isEmpty()) {
-                Map<ActorId, NodeStatus.Versions> versions =
-                        agent.node().status().versions();
-                owedBy(process.machine()).stream()
-                        .filter(write -> write.isIn(versions))
-                        .forEach(owedBy(agent.machine())::add);
-            }
-        }
+        List<NodeRun> agents = agents();
+        agents.forEach(agent -> addDebt(agent, agent.node().status()));
         for (Write write : owedBy(process.machine())) {
-            if (owing(write::equals).size() == 1
-                    && nodes().stream().noneMatch(other -> other != process && reflects(other, write))) {
+            if (owing(other -> other.covers(write)).size() == 1
+                    && Stream.concat(nodes().stream(), agents.stream())
+                            .noneMatch(other -> other != process && reflects(other, write))) {
                 findings.add(Check.NOTHING_LOST, process.machine() + " has stopped without handing over " + write);
             }
         }

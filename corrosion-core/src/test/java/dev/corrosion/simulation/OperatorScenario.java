@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.MembershipOptions;
-import dev.corrosion.named.ExistingTables;
 import dev.corrosion.node.SimulatedNode;
 import dev.corrosion.simulation.FleetFindings.Check;
 import dev.corrosion.simulation.OperatorOracle.Excuse;
@@ -431,9 +430,7 @@ final class OperatorScenario {
             cluster.pass(Duration.ofMillis(500));
             cluster.stop(machine, false);
         }
-        cluster.oracle.named = true;
-        cluster.existingTables = ExistingTables.MOVE;
-        cluster.backups.clear();
+        cluster.beginMove();
         Collections.reverse(order);
         order.forEach(cluster::start);
         if (random.nextBoolean()) {
@@ -446,8 +443,7 @@ final class OperatorScenario {
                     ROLLOUT);
             cluster.stop(killed, true);
         }
-        if (cluster.settle()) {
-            cluster.existingTables = ExistingTables.IGNORE;
+        if (cluster.endMove()) {
             cluster.backUp(cluster.node(any(machines)));
         }
     }

@@ -75,7 +75,11 @@ final class OperatorWorkload {
                 .filter(lease -> lease.getValue() < oracle.now() + TERM - 5)
                 .map(Map.Entry::getKey)
                 .toList()
-                .forEach(key -> change(process, key, "UPDATE leases SET n = n + " + TERM + " WHERE id = " + key.id()));
+                .forEach(key -> renew(process, key));
+    }
+
+    void renew(NodeRun process, RowKey lease) {
+        change(process, lease, "UPDATE leases SET n = n + " + TERM + " WHERE id = " + lease.id());
     }
 
     /** Makes the rows that a node shows fit a release, as one does before it. */
