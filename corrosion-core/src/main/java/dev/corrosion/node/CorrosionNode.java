@@ -469,6 +469,11 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
     }
 
     @Override
+    public CompletableFuture<Boolean> noMemberHasMissingVersions() {
+        return parts.antiEntropy().noMemberHasMissingVersions();
+    }
+
+    @Override
     public boolean mayStopLast() {
         return handOver().mayStopLast();
     }

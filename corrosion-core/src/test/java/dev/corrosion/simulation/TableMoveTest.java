@@ -195,6 +195,51 @@ class TableMoveTest {
         shop.start(a, MOVE);
     }
 
+    @Test
+    void movesAlthoughAVersionIsLostWithItsAuthor() {
+        loseVersion();
+
+        shop.start(a, MOVE);
+
+        assertThat(read(a, ITEMS)).containsExactly("tea", "later");
+
+        b.name = "returned";
+        b.start();
+        shop.run(5);
+        assertThat(Shop.warnings(a)).anyMatch(warning -> warning.contains("on a node that was absent"));
+    }
+
+    @Test
+    void waitsForAMissingVersionThatAMemberHas() {
+        loseVersion();
+        shop.begin(a, MOVE);
+        shop.run(5);
+
+        a.process().occupyWriter(Duration.ofSeconds(20));
+        b.name = "returned";
+        b.start();
+        shop.run(1);
+        shop.cluster.stop(b);
+
+        assertThat(shop.outcome(a)).contains("lacks transactions");
+    }
+
+    /** Leaves a gap in the ledgers of the others, which only the volume of b can fill. */
+    private void loseVersion() {
+        shop.startGlobal(a, b);
+        shop.cluster.write(b, orders(1));
+        world.cutOff(b);
+        shop.cluster.write(b, "INSERT INTO orders (id, item) VALUES (2, 'lost')");
+        world.links.heal();
+        assertThat(world.runUntil(() -> shop.agent.process().node().status().missingVersions() > 0, Shop.RETENTION))
+                .isTrue();
+        b.crash(1);
+        shop.cluster.write(a, "INSERT INTO orders (id, item) VALUES (3, 'later')");
+        shop.cluster.stop(a);
+        shop.run(20);
+        assertThat(shop.agent.process().node().status().missingVersions()).isPositive();
+    }
+
     /** Nodes of all versions compare their digests, and a moved table is not moved again. */
     @Test
     void keepsTheRecordsOfEarlierVersions() {

@@ -2,6 +2,7 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.HoldBackStatus;
 import dev.corrosion.node.replication.Replication;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,6 +152,23 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
     /** Compares with a member, and completes with the versions that it has and this node lacks. Any thread. */
     public CompletableFuture<Map<ActorId, RangeSet>> lacking(MemberRecord member) {
         return client.lackingOf(member);
+    }
+
+    /** See {@link dev.corrosion.internal.NodeInternals#noMemberHasMissingVersions}. Any thread. */
+    public CompletableFuture<Boolean> noMemberHasMissingVersions() {
+        Map<ActorId, ActorVersions> known = context.ledger().snapshot();
+        Predicate<Map.Entry<ActorId, RangeSet>> fillsGap = offered -> !offered.getValue()
+                .intersect(
+                        known.getOrDefault(offered.getKey(), ActorVersions.NONE).gaps())
+                .isEmpty();
+        return members.members().stream()
+                .filter(MemberRecord::isPresent)
+                .map(member -> lacking(member)
+                        .handle((offered, failure) ->
+                                failure == null && offered.entrySet().stream().noneMatch(fillsGap)))
+                .reduce(
+                        CompletableFuture.completedFuture(true),
+                        (all, one) -> all.thenCombine(one, Boolean::logicalAnd));
     }
 
     private boolean mayCopyFrom(Peer peer) {

@@ -85,6 +85,15 @@ public interface NodeInternals {
     }
 
     /**
+     * Asks all present members for the versions that this node knows to be missing. Does not block.
+     *
+     * @return completes with true if each has answered, and none has any of them
+     */
+    default CompletableFuture<Boolean> noMemberHasMissingVersions() {
+        return CompletableFuture.completedFuture(false);
+    }
+
+    /**
      * Shows a past failure among the node's warnings for a day, or until the node is closed. Does not block or log.
      *
      * @param subject one of a fixed set; a later incident with the same subject replaces this one

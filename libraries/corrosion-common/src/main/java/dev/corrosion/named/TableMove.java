@@ -15,6 +15,7 @@ import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
@@ -250,7 +251,15 @@ final class TableMove {
                     // Their last writes may have reached other members only. The first comparison may have begun before
                     // they left.
                     long compared = global.status().activity().sync().completed() + 2;
-                    return await(() -> writers(schema).or(() -> lag(compared)).or(this::absentHolders));
+                    Supplier<Optional<NamedDatabaseException>> obstacle = () -> writers(schema)
+                            .or(() -> lag(status -> status.activity().sync().completed() < compared))
+                            .or(this::absentHolders);
+                    return await(() -> obstacle.get().or(() -> lag(status -> status.missingVersions() > 0)))
+                            .onErrorResume(
+                                    NamedDatabaseException.class,
+                                    refusal -> obstacle.get().isPresent()
+                                            ? Mono.error(refusal)
+                                            : requireOutOfReach(refusal).then(await(obstacle)));
                 }))
                 .then(Mono.defer(() -> copy(schema)));
     }
@@ -294,15 +303,33 @@ final class TableMove {
                         "Stop all instances of the earlier release, then start this one."));
     }
 
-    private Optional<NamedDatabaseException> lag(long compared) {
+    /**
+     * Fails unless the missing versions are out of the cluster's reach. Those of a lost disk stay missing for ever. If their node
+     * returns after all, {@link #watchSource} reports its writes like those of any absent node.
+     */
+    private Mono<Void> requireOutOfReach(NamedDatabaseException refusal) {
+        return Mono.fromFuture(NodeInternals.of(global).noMemberHasMissingVersions(), true)
+                .timeout(database.patience(), Mono.just(false), database.scheduler())
+                .publishOn(database.scheduler())
+                .filter(isOutOfReach -> isOutOfReach && global.syncState().isCurrent())
+                .switchIfEmpty(Mono.error(refusal))
+                .doOnNext(isOutOfReach -> log.warn(
+                        "Database {} takes over tables without {} versions of the global one that no running member has. If a"
+                                + " stopped node has them, start it while corrosion.database.existing-tables is move, to"
+                                + " learn whether they concern these tables",
+                        database.name(),
+                        global.status().missingVersions()))
+                .then();
+    }
+
+    private Optional<NamedDatabaseException> lag(Predicate<NodeStatus> lags) {
         NodeStatus status = global.status();
-        return status.members().stream().noneMatch(Member::isPresent)
-                        || (status.activity().sync().completed() >= compared && status.missingVersions() == 0)
+        return status.members().stream().noneMatch(Member::isPresent) || !lags.test(status)
                 ? Optional.empty()
-                : Optional.of(
-                        database.refusal(
-                                "cannot take over tables while the global database lacks transactions of its members",
-                                "Start again when corrosion status shows no missing versions, or increase corrosion.readiness.timeout."));
+                : Optional.of(database.refusal(
+                        "cannot take over tables while the global database lacks transactions of its members",
+                        "Start again when corrosion status shows no missing versions, or increase corrosion.readiness.timeout."
+                                + " If they are lost for good, a majority of the members must run."));
     }
 
     /** A holder that this node has not caught up with may have moved the tables already, or have written to them. */

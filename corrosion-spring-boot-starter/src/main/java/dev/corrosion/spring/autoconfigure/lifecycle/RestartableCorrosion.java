@@ -220,6 +220,11 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
     }
 
     @Override
+    public CompletableFuture<Boolean> noMemberHasMissingVersions() {
+        return NodeInternals.of(node).noMemberHasMissingVersions();
+    }
+
+    @Override
     public boolean mayStopLast() {
         return NodeInternals.of(node).mayStopLast();
     }
