@@ -105,7 +105,6 @@
     <!-- Limits that only a hanging test reaches: for each method, and for each JVM, in case it ignores the interrupt. -->
     <test.timeout>20m</test.timeout>
     <test.fork-seconds>2400</test.fork-seconds>
-    <test.random>false</test.random>
     <test.nightly>false</test.nightly>
     <!-- JVMs that share the test classes of a module. Each costs seconds to warm up, so only modules that others wait for have more. -->
     <test.forks>1</test.forks>
@@ -291,7 +290,6 @@
               <SSL_CERT_FILE>/dev/null</SSL_CERT_FILE>
             </environmentVariables>
             <systemPropertyVariables>
-              <test.random>${test.random}</test.random>
               <test.nightly>${test.nightly}</test.nightly>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
@@ -309,7 +307,6 @@
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessTimeoutInSeconds>${test.fork-seconds}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
-              <test.random>${test.random}</test.random>
               <test.nightly>${test.nightly}</test.nightly>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
@@ -511,10 +508,11 @@
       </properties>
     </profile>
     <profile>
-      <!-- Random seeds, to look for new faults: -Prandom or -Plong,random. CI uses fixed ones only. -->
-      <id>random</id>
+      <!-- For .ci/seeds, whose JVMs run long enough for the second compiler to pay. -->
+      <id>seeds</id>
       <properties>
-        <test.random>true</test.random>
+        <test.jvm.args>-Xms256m -Xmx1g -XX:+UseSerialGC</test.jvm.args>
+        <test.fork-seconds>0</test.fork-seconds>
       </properties>
     </profile>
     <profile>

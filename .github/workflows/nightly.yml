@@ -32,6 +32,31 @@ jobs:
           path: '**/target/surefire-reports/'
           retention-days: 14
 
+  seeds:
+    name: Random seeds (Linux, Java 17)
+    runs-on: ubuntu-24.04
+    timeout-minutes: 170
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: .ci/seeds 120
+        timeout-minutes: 160
+      - name: Upload test reports
+        if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: reports-seeds
+          path: |
+            target/seeds/
+            **/target/surefire-reports/
+          retention-days: 14
+
   platforms:
     name: Step ${{ matrix.step }} (Linux, Java 17)
     runs-on: ubuntu-24.04

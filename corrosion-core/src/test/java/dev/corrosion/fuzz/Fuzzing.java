@@ -43,7 +43,7 @@ public final class Fuzzing {
         requireCurrent(name, corpus, seeds);
         corpus.forEach((file, bytes) -> check(name, "the file " + file + " of the corpus", target, bytes));
 
-        long seed = Long.getLong("fuzz.seed", Boolean.getBoolean("test.random") ? System.nanoTime() : 1);
+        long seed = Long.getLong("fuzz.seed", 1);
         Mutator mutator = new Mutator(new Random(seed), List.copyOf(corpus.values()));
         long seconds = Long.getLong("fuzz.seconds", 0L);
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);

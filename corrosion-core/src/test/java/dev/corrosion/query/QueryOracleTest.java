@@ -3,6 +3,7 @@ package dev.corrosion.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Seeds;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,7 +19,6 @@ class QueryOracleTest {
     private static final long[] FEW = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10};
     private static final int IN_CI = 15;
     private static final int NIGHTLY = 40;
-    private static final int RANDOM = 20;
 
     /** Smallest share of the queries that each tier must have, in percent. */
     private static final int MIN_PERCENT_PER_TIER = 5;
@@ -37,7 +37,7 @@ class QueryOracleTest {
     @LongerAtNight
     @Test
     void reportsChangesThatAddUpWithManySeeds() throws SQLException {
-        run(Seeds.many("query", IN_CI, NIGHTLY, RANDOM));
+        run(Seeds.many("query", IN_CI, NIGHTLY));
     }
 
     private static void run(LongStream seeds) throws SQLException {

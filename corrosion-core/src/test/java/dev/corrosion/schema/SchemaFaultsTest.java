@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Row;
 import dev.corrosion.SchemaException;
-import dev.corrosion.query.Seeds;
+import dev.corrosion.build.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

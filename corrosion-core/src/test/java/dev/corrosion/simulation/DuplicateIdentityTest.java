@@ -7,7 +7,7 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
 import dev.corrosion.build.DiskClone;
-import dev.corrosion.query.Seeds;
+import dev.corrosion.build.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package dev.corrosion.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Seeds;
 import dev.corrosion.build.Tier;
-import dev.corrosion.query.Seeds;
 import dev.corrosion.simulation.FleetFindings.Check;
 import java.nio.file.Path;
 import java.util.function.Consumer;

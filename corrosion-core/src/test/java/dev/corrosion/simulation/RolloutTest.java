@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.NodeActivity;
+import dev.corrosion.build.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ class RolloutTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(2, Long.getLong("rollout.seeds", 4));
+        return Seeds.range("rollout", 2, 4);
     }
 
     @Test

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Seeds;
 import dev.corrosion.build.Tier;
 import dev.corrosion.node.SimulatedNode;
-import dev.corrosion.query.Seeds;
 import dev.corrosion.simulation.SharedWork.Bug;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.corrosion.simulation;
 
 import dev.corrosion.build.LongerAtNight;
-import dev.corrosion.query.Seeds;
+import dev.corrosion.build.Seeds;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -21,7 +21,6 @@ class SimulationTest {
 
     private static final int IN_CI = 2;
     private static final int NIGHTLY = 30;
-    private static final int RANDOM = 15;
 
     private final Path directory;
 
@@ -34,7 +33,7 @@ class SimulationTest {
     }
 
     static LongStream manySeeds() {
-        return Seeds.many("simulation", IN_CI, NIGHTLY, RANDOM);
+        return Seeds.many("simulation", IN_CI, NIGHTLY);
     }
 
     @ParameterizedTest

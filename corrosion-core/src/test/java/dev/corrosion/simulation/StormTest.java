@@ -9,8 +9,6 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(LogsDisabled.class)
 class StormTest {
 
-    private static final long SEED = Long.getLong("storm.seed", 1);
-
     @Tag("nightly")
     @Test
     void recoversWithoutLossOrSlowdown(@TempDir Path directory) {
@@ -24,7 +22,9 @@ class StormTest {
     }
 
     private static void run(int divisor, Path directory) {
-        System.out.println(
-                "storm: " + new Storm(SEED, divisor, directory, null).run().replace("\n", "\nstorm: "));
+        System.out.println("storm: "
+                + new Storm(Long.getLong("storm.seed", 1), divisor, directory, null)
+                        .run()
+                        .replace("\n", "\nstorm: "));
     }
 }

@@ -7,7 +7,7 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.build.LongerAtNight;
-import dev.corrosion.query.Seeds;
+import dev.corrosion.build.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,6 @@ class SubscriptionOracleTest {
     private static final long[] FEW = {1, 2, 3};
     private static final int IN_CI = 5;
     private static final int NIGHTLY = 40;
-    private static final int RANDOM = 20;
 
     /** Seed of a history with many events. */
     private static final long BUG_SEED = 2;
@@ -53,7 +52,7 @@ class SubscriptionOracleTest {
     @LongerAtNight
     @Test
     void matchesRepeatedQueriesWithManySeeds(@TempDir Path directory) throws IOException {
-        run(Seeds.many("subscription", IN_CI, NIGHTLY, RANDOM), Kind.SUBSCRIPTION, directory);
+        run(Seeds.many("subscription", IN_CI, NIGHTLY), Kind.SUBSCRIPTION, directory);
     }
 
     @Tag("nightly")

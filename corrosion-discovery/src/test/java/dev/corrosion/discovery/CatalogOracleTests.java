@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.build.Seeds;
 import dev.corrosion.build.Tier;
 import dev.corrosion.spring.LiveStreams;
 import java.sql.SQLException;
@@ -30,16 +31,11 @@ class CatalogOracleTests {
     private static final int STEPS = 60;
 
     static LongStream fewSeeds() {
-        return seeds("1..2");
+        return Seeds.range("discovery", 1, 2);
     }
 
     static LongStream manySeeds() {
-        return seeds(Tier.choose("3..8", "3..40"));
-    }
-
-    private static LongStream seeds(String defaultRange) {
-        String[] range = System.getProperty("discovery.seeds", defaultRange).split("\\.\\.", -1);
-        return LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]));
+        return Seeds.range("discovery", 3, Tier.choose(8, 40));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
-import dev.corrosion.build.Tier;
+import dev.corrosion.build.Seeds;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
@@ -132,7 +132,7 @@ class RegistrationOracleTests {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Tier.choose(2, 6));
+        return Seeds.upTo("discovery", 2, 6);
     }
 
     @Tag("long")

@@ -1,5 +1,6 @@
 package dev.corrosion.faults;
 
+import dev.corrosion.build.Seeds;
 import dev.corrosion.build.Tier;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
@@ -20,9 +21,7 @@ class ApplicationFaultsTests {
     private static final int STEPS = 24;
 
     static LongStream seeds() {
-        String[] range =
-                System.getProperty("faults.seeds", Tier.choose("2..3", "2..25")).split("\\.\\.", 2);
-        return LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]));
+        return Seeds.range("faults", 2, Tier.choose(3, 25));
     }
 
     @Tag("medium")

@@ -2,7 +2,7 @@ package dev.corrosion.node.tombstones;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.query.Seeds;
+import dev.corrosion.build.Seeds;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -9,6 +9,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.Statement;
+import dev.corrosion.build.Seeds;
 import dev.corrosion.build.Tier;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.FakeCluster;
@@ -66,7 +67,7 @@ class LookupOracleTests {
             "catalog/node/beta");
 
     static LongStream manySeeds() {
-        return LongStream.rangeClosed(2, Tier.choose(4, 20));
+        return Seeds.range("discovery", 2, Tier.choose(4, 20));
     }
 
     @Tag("long")

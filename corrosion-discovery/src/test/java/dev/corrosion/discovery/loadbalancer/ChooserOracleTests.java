@@ -7,6 +7,7 @@ import static dev.corrosion.discovery.loadbalancer.Traffic.share;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.corrosion.build.Seeds;
 import dev.corrosion.build.Tier;
 import dev.corrosion.discovery.loadbalancer.Traffic.Mood;
 import dev.corrosion.discovery.loadbalancer.Traffic.Request;
@@ -18,15 +19,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares the chooser with round robin on random services, with the same calls. {@code -Dchooser.seeds=1000} runs more. */
+/** Compares the chooser with round robin on random services, with the same calls. {@code -Dchooser.seeds=1..1000} runs more. */
 @Tag("medium")
 @Tag("nightly")
 class ChooserOracleTests {
 
+    private static final int SEEDS_IN_CI = 60;
     private static final int WORKERS = 8;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Integer.getInteger("chooser.seeds", Tier.choose(60, 2000)));
+        return Seeds.upTo("chooser", SEEDS_IN_CI, 2000);
     }
 
     /**
@@ -165,7 +167,7 @@ class ChooserOracleTests {
         }
 
         // With thousands of seeds, a series of bad calls that is as rare as that of an outlier does occur.
-        assertThat(traffic.ejections).as(service.description).hasSizeLessThanOrEqualTo(Tier.choose(0, 1));
+        assertThat(traffic.ejections).as(service.description).hasSizeLessThanOrEqualTo(seed <= SEEDS_IN_CI ? 0 : 1);
         int instances = traffic.servers.size();
         double incompleteRounds = (double) traffic.callers.size() / traffic.results.size();
         for (int i = 0; i < instances; i++) {

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.corrosion.Statement;
-import dev.corrosion.build.Tier;
+import dev.corrosion.build.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +19,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -55,9 +54,7 @@ class FreshStartOracleTests {
     private final LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
 
     static Stream<Arguments> runs() {
-        String[] range =
-                System.getProperty("config.seeds", Tier.choose("1..1", "1..20")).split("\\.\\.", 2);
-        return LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]))
+        return Seeds.upTo("config", 1, 20)
                 .boxed()
                 .flatMap(seed -> Stream.of(
                         Arguments.of(seed, null, 50),

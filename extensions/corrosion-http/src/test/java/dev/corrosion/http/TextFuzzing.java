@@ -47,7 +47,7 @@ final class TextFuzzing {
         }
         assertThat(corpus).isNotEmpty();
 
-        long seed = Long.getLong("fuzz.seed", Boolean.getBoolean("test.random") ? System.nanoTime() : 1);
+        long seed = Long.getLong("fuzz.seed", 1);
         long seconds = Long.getLong("fuzz.seconds", 0L);
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         Random random = new Random(seed);

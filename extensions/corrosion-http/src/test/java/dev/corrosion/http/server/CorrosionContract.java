@@ -22,6 +22,7 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
+import dev.corrosion.build.Seeds;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.UnknownOutcomeException;
 import java.io.IOException;
@@ -56,7 +57,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 
-/** What every {@link Corrosion} does, in a cluster of two nodes. {@code -Dcontract.seeds=500} runs more seeds. */
+/** What every {@link Corrosion} does, in a cluster of two nodes. {@code -Dcontract.seeds=1..500} runs more seeds. */
 @NullUnmarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class CorrosionContract {
@@ -74,7 +75,7 @@ abstract class CorrosionContract {
     abstract void disturb(Random random);
 
     static IntStream seeds() {
-        return IntStream.rangeClosed(1, Integer.getInteger("contract.seeds", 2));
+        return Seeds.range("contract", 1, 2).mapToInt(Math::toIntExact);
     }
 
     @BeforeAll

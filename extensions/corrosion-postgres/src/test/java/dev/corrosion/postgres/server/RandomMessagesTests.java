@@ -3,6 +3,7 @@ package dev.corrosion.postgres.server;
 import static dev.corrosion.postgres.server.RawClient.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Seeds;
 import dev.corrosion.build.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ class RandomMessagesTests {
     @Test
     @Tag("nightly")
     void areAnsweredWithManySeeds() throws IOException {
-        for (long seed = 100; seed < Tier.choose(400, 1500); seed++) {
+        for (long seed : Seeds.range("messages", 100, Tier.choose(399, 1499)).toArray()) {
             run(seed);
         }
     }

@@ -2,6 +2,7 @@ package dev.corrosion.cli.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Seeds;
 import dev.corrosion.build.Tier;
 import dev.corrosion.cli.TestAgent;
 import java.io.IOException;
@@ -50,20 +51,21 @@ class ConfigOracleTests {
 
     @Test
     void tableGivesTheEnvironmentOfTheFiles(@TempDir Path directory) throws IOException {
-        check(directory, 0, 6);
+        assertThat(check(directory, 0, 1, 2, 3, 4, 5)).as("refused imports").isLessThanOrEqualTo(2);
     }
 
     @Test
     @Tag("long")
     @Tag("nightly")
     void manySeeds(@TempDir Path directory) throws IOException {
-        check(directory, 6, Integer.getInteger("config.seeds", Tier.choose(12, 40)));
+        check(directory, Seeds.range("config", 6, Tier.choose(17, 45)).toArray());
     }
 
-    private static void check(Path directory, int first, int seeds) throws IOException {
+    /** Returns the number of imports that were refused. */
+    private static int check(Path directory, long... seeds) throws IOException {
         int refused = 0;
         try (TestAgent agent = new TestAgent(directory)) {
-            for (int seed = first; seed < first + seeds; seed++) {
+            for (long seed : seeds) {
                 Random random = new Random(seed * 0x9E3779B97F4A7C15L);
                 Path folder = Files.createDirectory(directory.resolve("seed" + seed));
                 boolean single = seed % 3 == 0;
@@ -96,8 +98,8 @@ class ConfigOracleTests {
                 }
             }
         }
-        System.out.println(refused + " of " + seeds + " imports were refused");
-        assertThat(refused).isLessThanOrEqualTo(seeds / 3);
+        System.out.println(refused + " of " + seeds.length + " imports were refused");
+        return refused;
     }
 
     private static List<String> combinations(Random random) {

@@ -3,6 +3,7 @@ package dev.corrosion.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
+import dev.corrosion.build.Seeds;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.cli.TestAgent.Result;
 import dev.corrosion.sql.SqlNames;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Export and import give the same table, for generated tables and values. {@code -Droundtrip.seeds} runs more. */
+/** Export and import give the same table, for generated tables and values. {@code -Droundtrip.seeds=1..20} runs more. */
 @Tag("medium")
 class RoundTripTests {
 
@@ -93,7 +94,7 @@ class RoundTripTests {
     private static final int ROWS = 60;
 
     static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("roundtrip.seeds", 1));
+        return Seeds.few("roundtrip", 0).mapToInt(Math::toIntExact);
     }
 
     @ParameterizedTest

@@ -1,19 +1,15 @@
-package dev.corrosion.query;
+package dev.corrosion.build;
 
-import dev.corrosion.build.Tier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/** Chooses the random seeds of a test. */
+/** Chooses the seeds of a test. They are fixed unless a property names others, as {@code .ci/seeds} does. */
 public final class Seeds {
-
-    private static final long MAX_RANDOM = 1_000_000_000;
 
     private Seeds() {}
 
@@ -24,24 +20,24 @@ public final class Seeds {
 
     /** Returns {@code -DNAME.seeds=FROM..TO}, or the numbers from 1 to the last one for this tier. */
     public static LongStream upTo(String name, int inCi, int nightly) {
-        return configured(name).orElseGet(() -> LongStream.rangeClosed(1, Tier.choose(inCi, nightly)));
+        return range(name, 1, Tier.choose(inCi, nightly));
+    }
+
+    /** Returns {@code -DNAME.seeds=FROM..TO}, or the given range with both of its ends. */
+    public static LongStream range(String name, int first, int last) {
+        return configured(name).orElseGet(() -> LongStream.rangeClosed(first, last));
     }
 
     /**
-     * Returns the seeds for long tests: {@code -DNAME.seeds=FROM..TO}, or the regressions in {@code /NAME/seeds.txt},
-     * the numbers from 1, and random ones in the profile {@code random}.
+     * Returns the seeds for long tests: {@code -DNAME.seeds=FROM..TO}, or the regressions in {@code /NAME/seeds.txt}
+     * and the numbers from 1.
      *
      * @param inCi how many numbers from 1 in CI
      * @param nightly how many at night
-     * @param random how many random ones
      */
-    public static LongStream many(String name, int inCi, int nightly, int random) {
-        return configured(name).orElseGet(() -> {
-            LongStream known = LongStream.concat(regressions(name), upTo(name, inCi, nightly));
-            int count = Boolean.getBoolean("test.random") ? random : 0;
-            return LongStream.concat(known, new SecureRandom().longs(count, 1, MAX_RANDOM))
-                    .distinct();
-        });
+    public static LongStream many(String name, int inCi, int nightly) {
+        return configured(name).orElseGet(() -> LongStream.concat(regressions(name), upTo(name, inCi, nightly))
+                .distinct());
     }
 
     private static Optional<LongStream> configured(String name) {
@@ -50,6 +46,9 @@ public final class Seeds {
             return Optional.empty();
         }
         int dots = range.indexOf("..");
+        if (dots < 0) {
+            throw new IllegalArgumentException("-D" + name + ".seeds must be FROM..TO, not " + range);
+        }
         return Optional.of(LongStream.rangeClosed(
                 Long.parseLong(range.substring(0, dots)), Long.parseLong(range.substring(dots + 2))));
     }
