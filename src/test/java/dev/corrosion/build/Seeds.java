@@ -40,6 +40,11 @@ public final class Seeds {
                 .distinct());
     }
 
+    /** Returns whether a test runs its own seeds. Only those are known to cover all its cases together. */
+    public static boolean areFixed(String name) {
+        return configured(name).isEmpty();
+    }
+
     private static Optional<LongStream> configured(String name) {
         String range = System.getProperty(name + ".seeds", "");
         if (range.isEmpty()) {

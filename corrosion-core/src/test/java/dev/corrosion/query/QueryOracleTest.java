@@ -52,6 +52,9 @@ class QueryOracleTest {
         }
         System.out.println("queries by tier (0: rejected by SQLite, 9: changed the tier during the run): " + tiers);
 
+        if (!Seeds.areFixed("query")) {
+            return;
+        }
         int queries = tiers.values().stream().mapToInt(Integer::intValue).sum();
         for (int tier = 1; tier <= 4; tier++) {
             assertThat(100 * tiers.getOrDefault(tier, 0))

@@ -51,7 +51,7 @@ class ConfigOracleTests {
 
     @Test
     void tableGivesTheEnvironmentOfTheFiles(@TempDir Path directory) throws IOException {
-        assertThat(check(directory, 0, 1, 2, 3, 4, 5)).as("refused imports").isLessThanOrEqualTo(2);
+        check(directory, 0, 1, 2, 3, 4, 5);
     }
 
     @Test
@@ -61,8 +61,7 @@ class ConfigOracleTests {
         check(directory, Seeds.range("config", 6, Tier.choose(17, 45)).toArray());
     }
 
-    /** Returns the number of imports that were refused. */
-    private static int check(Path directory, long... seeds) throws IOException {
+    private static void check(Path directory, long... seeds) throws IOException {
         int refused = 0;
         try (TestAgent agent = new TestAgent(directory)) {
             for (long seed : seeds) {
@@ -99,7 +98,9 @@ class ConfigOracleTests {
             }
         }
         System.out.println(refused + " of " + seeds.length + " imports were refused");
-        return refused;
+        if (Seeds.areFixed("config")) {
+            assertThat(refused).isLessThanOrEqualTo(seeds.length / 3);
+        }
     }
 
     private static List<String> combinations(Random random) {
