@@ -302,6 +302,64 @@ class ReturningClusterTest {
     }
 
     @Test
+    void deletionSurvivesWhileAnotherNodeOfItsPartMerges() {
+        divideSoThatTwoNodesMergeFirst();
+        world.links.heal();
+        assertThat(world.runUntil(() -> has(b, "of a") || has(c, "of a"), Scenario.CONVERGENCE))
+                .isTrue();
+
+        // The other part takes some seconds to install the result.
+        world.running().stream()
+                .filter(process -> !has(process.machine(), "new"))
+                .forEach(process -> process.occupyWriter(Duration.ofSeconds(5)));
+        world.write(has(b, "of a") ? c : b, "DELETE FROM t WHERE k = 'new'");
+
+        assertSettlesWith("[old, 0]", "[of a, 0]");
+    }
+
+    @Tag("long")
+    @Test
+    void nextNodeOfAPartMergesIfTheFirstCannot() {
+        divideSoThatTwoNodesMergeFirst();
+        boolean bIsFirst =
+                b.process().node().actorId().compareTo(c.process().node().actorId()) < 0;
+        world.links.heal();
+        (bIsFirst ? b : c).process().occupyWriter(Duration.ofMinutes(1));
+
+        assertThat(world.runUntil(() -> has(bIsFirst ? c : b, "of a") || has(a, "new"), Scenario.CONVERGENCE))
+                .isTrue();
+
+        assertThat(has(a, "new")).as("the other part has begun").isFalse();
+        assertSettlesWith("[old, 0]", "[of a, 0]", "[new, 0]");
+    }
+
+    /** Both parts have collected tombstones, and that of b and c has the smaller horizon. */
+    private void divideSoThatTwoNodesMergeFirst() {
+        Machine d = world.add();
+        a.seeds = List.of();
+        cluster.start(SCHEMA, a, b, c);
+        cluster.write(a, "INSERT INTO t VALUES ('old', 0)");
+        cluster.stop(a);
+        world.cutOff(a);
+        cluster.start(SCHEMA, a);
+        cluster.passRetention();
+        cluster.start(SCHEMA, a);
+        world.links.heal();
+        for (Machine machine : List.of(b, c)) {
+            separate(a, machine);
+            separate(d, machine);
+        }
+        cluster.start(SCHEMA, d);
+        cluster.write(b, "INSERT INTO t VALUES ('new', 0)");
+        cluster.write(a, "INSERT INTO t VALUES ('of a', 0)");
+        for (Machine machine : List.of(a, d, b)) {
+            cluster.write(machine, "INSERT INTO t VALUES ('" + machine + "', 0)", "DELETE FROM t WHERE k LIKE 'node%'");
+        }
+        cluster.passRetention();
+        assertThat(cluster.tombstones(a) + cluster.tombstones(b)).isZero();
+    }
+
+    @Test
     void updateOfDeletedRowIsSavedAndReportedUntilTheFileIsDeleted() throws Exception {
         awayTogether();
         cluster.write(b, "UPDATE t SET v = 5 WHERE k = 'gone'");

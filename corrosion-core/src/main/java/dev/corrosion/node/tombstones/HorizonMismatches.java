@@ -47,10 +47,16 @@ final class HorizonMismatches {
         return isLasting(lack);
     }
 
-    /** Returns whether the mismatch with a peer has lasted three times as long as it must. */
-    synchronized boolean isOverdue(ActorId peer) {
+    /** Returns whether the mismatch with a peer has lasted so many grace times. */
+    synchronized boolean hasLasted(ActorId peer, int times) {
         Lack lack = lacks.get(peer);
-        return lack != null && lack.lastSeen() - lack.since() >= 3 * graceNanos;
+        return lack != null && lack.lastSeen() - lack.since() >= times * graceNanos;
+    }
+
+    /** Returns whether a peer is on the other side of a parting. */
+    synchronized boolean isParted(ActorId peer) {
+        Lack lack = lacks.get(peer);
+        return lack != null && lack.parted();
     }
 
     /** Removes the mismatch with a peer. */

@@ -391,12 +391,25 @@ public final class TombstoneCollector {
         if (parted && lasts) {
             partings.error("{}", String.format(Locale.ROOT, PARTED, peer));
         }
-        // The other side of a parting may run a version that never merges, or fail to.
-        boolean due = parted ? lasts && (rule.mergesFirst(theirs) || lacks.isOverdue(peer)) : lasts || mayCopyEarly();
+        boolean due = parted ? lacks.hasLasted(peer, turnToMerge(theirs)) : lasts || mayCopyEarly();
         if (due && !isPausing() && catchingUp.compareAndSet(false, true)) {
             earlyCopies.incrementAndGet();
             catchUp(peer, lasts, parted);
         }
+    }
+
+    /**
+     * Returns the number of grace times after which this node merges a snapshot of the other side of a parting. One node begins, and the
+     * others take over its result: a deletion can be lost between two that merge at once (G5). They get their turns in case it fails.
+     */
+    private int turnToMerge(Horizon theirs) {
+        if (!rule.mergesFirst(theirs)) {
+            return 3;
+        }
+        boolean isFirst = members.neighbours().stream()
+                .map(MemberRecord::id)
+                .allMatch(id -> id.compareTo(context.self()) > 0 || lacks.isParted(id));
+        return isFirst ? 1 : 2;
     }
 
     private boolean isPausing() {
