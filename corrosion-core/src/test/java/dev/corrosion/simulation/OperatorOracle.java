@@ -3,6 +3,7 @@ package dev.corrosion.simulation;
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.WriteResult;
+import dev.corrosion.named.ExistingTables;
 import dev.corrosion.node.SimulatedNode;
 import dev.corrosion.simulation.FleetFindings.Check;
 import java.nio.file.Path;
@@ -297,10 +298,17 @@ final class OperatorOracle implements Invariant {
     public void stopping(NodeRun process) {
         if (isJudged(process)) {
             observe(process);
-            if (process.node().handOver().equals(SimulatedNode.HANDED_OVER)) {
+            if (process.node().handOver().equals(SimulatedNode.HANDED_OVER) && !isRefusedMove(process.machine())) {
                 checkHandOver(process);
             }
         }
+    }
+
+    /** The writes are still in the global database then, so the named one has none to hand over. */
+    private boolean isRefusedMove(Machine machine) {
+        return named
+                && machine.existingTables == ExistingTables.MOVE
+                && machine.named().failure() != null;
     }
 
     /** A node that stops without a warning may lose its disk, so other volumes must owe all that its own does. */

@@ -87,6 +87,20 @@ class OperatorOracleTest {
     }
 
     @Test
+    void refusedMoveLeavesNothingToHandOver() {
+        cluster.stop(a, false);
+        cluster.workload.renew(cluster.node(b), lease);
+        cluster.stop(b, false);
+        cluster.beginMove();
+
+        cluster.start(b);
+        assertThat(cluster.awaitReady(b, Duration.ofMinutes(1))).isFalse();
+        cluster.endMove();
+
+        assertThat(cluster.findings.all()).isEmpty();
+    }
+
+    @Test
     void timeWithoutMembersAddsUpOverRestarts() {
         RowKey renewed = cluster.workload.lease(cluster.node(a), 85);
         cluster.settle();
