@@ -190,7 +190,8 @@ class TemplateTransactionTests {
     void aCallAfterTheTimeoutFails() {
         transaction.setTimeout(0);
 
-        assertThatThrownBy(() -> transaction.execute(status -> insert("a").block())).hasMessageContaining("timed out");
+        assertThatThrownBy(() -> transaction.execute(status -> insert("a").block()))
+                .hasMessageContaining("timed out");
         assertThat(ids()).isEmpty();
     }
 

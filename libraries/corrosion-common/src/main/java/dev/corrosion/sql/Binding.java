@@ -1,7 +1,5 @@
 package dev.corrosion.sql;
 
-import java.util.Collection;
-
 import dev.corrosion.Statement;
 import dev.corrosion.sql.Operands.Span;
 import dev.corrosion.sql.ParameterUses.Comparison;
@@ -13,6 +11,7 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -132,8 +131,12 @@ final class Binding {
     private String parameter(int number, Use use) {
         Object value = value(number);
         Object stored = stored(value, use == Use.WITHIN_IN ? Use.OTHER : use);
-        if (use == Use.WITHIN_IN && value != null && stored instanceof String && (value instanceof Collection || value.getClass().isArray())) {
-            throw new IllegalArgumentException("a list stands for its elements only in IN (?), without SELECT, VALUES or a function. To compare it as one JSON text, write json(?)");
+        if (use == Use.WITHIN_IN
+                && value != null
+                && stored instanceof String
+                && (value instanceof Collection || value.getClass().isArray())) {
+            throw new IllegalArgumentException(
+                    "a list stands for its elements only in IN (?), without SELECT, VALUES or a function. To compare it as one JSON text, write json(?)");
         }
         Integer known = renumbered.putIfAbsent(number, bound.size() + 1);
         boolean same = known != null && Objects.deepEquals(bound.get(known - 1), stored);

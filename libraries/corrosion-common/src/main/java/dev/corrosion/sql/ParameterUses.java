@@ -190,7 +190,9 @@ final class ParameterUses {
 
     private boolean isWithinIn(int parameter) {
         int at = parameter;
-        for (int depth = 0; at != NONE && depth < MAX_DEPTH && !tokens.word(parameter + 1).startsWith("->"); depth++) {
+        for (int depth = 0;
+                at != NONE && depth < MAX_DEPTH && !tokens.word(parameter + 1).startsWith("->");
+                depth++) {
             boolean isResult = Set.of("", "SELECT", "VALUES").contains(tokens.clause(at));
             at = tokens.parent(at);
             if (!isResult || tokens.word(at - 1).startsWith("JSON")) {

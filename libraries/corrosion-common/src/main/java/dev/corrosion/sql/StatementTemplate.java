@@ -126,7 +126,9 @@ final class StatementTemplate {
         Map<String, @Nullable Object> named = NamedValues.of(only, names.keySet());
         names.forEach((name, text) -> {
             if (!named.containsKey(name)) {
-                String source = only instanceof Map<?, ?> map ? "the Map with the keys " + map.keySet() : only.getClass().getName();
+                String source = only instanceof Map<?, ?> map
+                        ? "the Map with the keys " + map.keySet()
+                        : only.getClass().getName();
                 throw new CorrosionException("parameter " + text + " has no value in " + source + ": " + original);
             }
         });

@@ -45,7 +45,8 @@ final class StoredForms {
                     .putLong(uuid.getLeastSignificantBits())
                     .array();
         }
-        if (value instanceof Instant instant && instant.getNano() == 0) { // strftime with %f
+        if (value instanceof Instant instant
+                && instant.equals(instant.truncatedTo(ChronoUnit.SECONDS))) { // strftime with %f
             return instant.toString().replace("Z", ".000Z");
         }
         if (value instanceof TimeZone || value instanceof Charset) { // JSON, from older nodes

@@ -154,7 +154,8 @@ class ParameterTests {
     @ParameterizedTest
     @ValueSource(strings = {"VALUES (?)", "SELECT ?", "lower(?)"})
     void refusesAListThatInWouldTakeForOneValue(String content) {
-        assertThatThrownBy(() -> execute("DELETE FROM t WHERE id NOT IN (" + content + ")", List.of("a"))).hasMessageContainingAll("parameter 1", "only in IN (?)");
+        assertThatThrownBy(() -> execute("DELETE FROM t WHERE id NOT IN (" + content + ")", List.of("a")))
+                .hasMessageContainingAll("parameter 1", "only in IN (?)");
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.corrosion.http.template;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.build.Seeds;
 import dev.corrosion.http.template.Ways.Way;
 import dev.corrosion.spring.CorrosionTemplate;
 import java.lang.reflect.RecordComponent;
@@ -34,7 +35,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
  * Compares the template, with a node and with an agent, and JDBC with Spring's {@link JdbcClient} on H2: each Java type in
- * each place of a statement. {@code -Dtemplate.seeds=100} runs more seeds.
+ * each place of a statement.
  */
 @NullUnmarked
 @Tag("medium")
@@ -86,7 +87,7 @@ class TemplateOracleTests {
     @ParameterizedTest
     @MethodSource("dev.corrosion.http.template.OracleType#all")
     void givesTheRowsOfH2(OracleType type, CapturedOutput log) throws ReflectiveOperationException {
-        for (int seed = 1; seed <= Integer.getInteger("template.seeds", 1); seed++) {
+        for (long seed : Seeds.few("template", 1).toArray()) {
             Random random = new Random(Objects.hash(seed, type.toString()));
             List<Object> rows = Stream.generate(() -> type.values().apply(random))
                     .limit(ROWS)
