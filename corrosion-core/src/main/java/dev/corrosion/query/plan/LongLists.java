@@ -19,7 +19,7 @@ public record LongLists(String shortSql, Map<String, String> lists) {
     /** Stands for the items that are left out. */
     private static final String GAP = ",/*corrosion:list*/";
 
-    /** @param sql a query whose parameters have the form {@code ?1} */
+    /** Shortens a query whose parameters have the form {@code ?1}. */
     public static LongLists of(String sql) {
         if (sql.length() < Equalities.MAX_VALUES || isShortened(sql)) {
             return new LongLists(sql, Map.of());

@@ -135,7 +135,7 @@ class TemplateOracleTests {
             if (id % 3 == 2) {
                 ways.jdbc.sql(sql).params(id, value).update();
             } else {
-                ways.of(Way.values()[id % 3])
+                ways.of(id % 3 == 0 ? Way.EMBEDDED : Way.AGENT)
                         .execute(sql, id, id % 2 == 0 ? value : Optional.of(value))
                         .block();
             }
